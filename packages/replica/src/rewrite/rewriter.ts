@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { DbClusterError, isDbClusterError, LIMITS } from '@dbcluster/protocol'
+import { type DbClusterError, isDbClusterError, LIMITS } from '@dbcluster/protocol'
 import {
   afterDefinition,
   alterColumn,
@@ -18,7 +18,6 @@ import {
   mayUseVectorIndex,
   needsKnownSchema,
   pastAfter,
-  RANDOM_ROWS_MAX_BYTES,
   redefine,
   type StatementPlan,
   sealedGeneration,
@@ -46,7 +45,7 @@ import { atStatement, readFailure } from '../failures.js'
 import { knownSchema } from '../lookups/known-schema.js'
 import type { Atomicity } from '../program.js'
 import { needsColumns } from '../reads/describe.js'
-import { MAY_FAIL_ON_ROWS, mayDraw, movesDefaults } from './guesses.js'
+import { checkDrawn, MAY_FAIL_ON_ROWS, mayDraw, movesDefaults } from './guesses.js'
 import { RetryHints } from './retry-hints.js'
 import { FIRST_STATE, type RewriteState, withLossCheck } from './rewrite-state.js'
 
@@ -54,9 +53,6 @@ const NOTHING_KNOWN: KnownSchema = new Map()
 
 /** The size limit of a rewritten statement. It exceeds the limit for a caller's SQL, because the rewrite may add values to each row of an `INSERT`. */
 const limits = { sqlMaxBytes: 4 * LIMITS.sqlBytes }
-
-/** The size limit for all random values that the node generates for one request. The values are stored in the request's Raft log entry. */
-const REQUEST_RANDOM_MAX_BYTES = 2 * RANDOM_ROWS_MAX_BYTES
 
 /** The error codes that mean that rqlited cannot run a statement. In a batch, only that statement fails, and the others still run. */
 const FAILS_ALONE: ReadonlySet<string> = new Set(['SQL_FORBIDDEN', 'SQL_ERROR'])
@@ -70,6 +66,8 @@ interface WriteOptions {
     readonly schema: () => Promise<KnownSchema>
     /** The SQL dialect for the transaction's reads. The reads run on a private view, which may use a different SQLite version than rqlited. */
     readonly readDialect: Dialect
+    /** Whether later requests may restore the rows that a DROP TABLE takes from other tables. */
+    readonly mayMend: boolean
   }
 }
 
@@ -200,7 +198,7 @@ export class Rewriter {
       const made = dialect.rewriteAndFix(statement, schema, fix)
       const poolBytes = poolNeed && hints ? hints.poolBytes(poolNeed, this.#failures) : 0
       drawn += made.randomBytes + poolBytes
-      if (drawn > REQUEST_RANDOM_MAX_BYTES) throw tooRandom()
+      checkDrawn(drawn)
       const pool = poolNeed && fillPool(moment.randomBytes(poolBytes), poolNeed)
       const plan = shown(made.plan)
       if (transaction) past = pastAfter(past, plan, schema)
@@ -269,7 +267,7 @@ export class Rewriter {
   /** Whether later statements of the transaction may undo what this DROP TABLE does to other tables. */
   #mayMend(index: number, schema: KnownSchema): boolean {
     const [plan, ...later] = this.statements.slice(index).map((one) => one.plan)
-    return this.options.earlier !== undefined || mayBeMended(plan as StatementPlan, schema, later)
+    return this.options.earlier?.mayMend ?? mayBeMended(plan as StatementPlan, schema, later)
   }
 
   #hintsOf(index: number): RetryHints {
@@ -289,10 +287,3 @@ export class Rewriter {
 /** Whether a statement calls uuid() or its like. rqlited lacks those functions, so the node must supply the values even for a read. */
 const callsUuid = ({ sql }: StatementPlan): boolean =>
   MAY_BE_RANDOM.test(sql) && calledFunctions(sql).some((name) => UUID_FUNCTIONS.has(name))
-
-const tooRandom = (): DbClusterError =>
-  new DbClusterError(
-    'NONDETERMINISTIC_SQL',
-    `the rows of the request need more than ${REQUEST_RANDOM_MAX_BYTES / 2 ** 20} MiB of random values`,
-    { hint: 'divide its statements among several requests' },
-  )

@@ -43,6 +43,9 @@ import { notFound } from './transaction-state.js'
 import { TransactionView } from './transaction-view.js'
 import { UnchangedData } from './unchanged-data.js'
 
+/** The native client hides the error of a commit. So the first writes are checked for actions of foreign keys as they come, although each check repeats the earlier ones. */
+const CHECKED_EARLY = 100
+
 /** The results of statements, up to the first failure. */
 export interface Progress {
   readonly results: readonly WriteResult[]
@@ -163,7 +166,7 @@ export class OpenTransaction {
     }
     if (lock === undefined) throw notFound('rolledBack')
     if (version === undefined) throw new DbClusterError('INTERNAL', 'the writes did not run before their commit')
-    const action = this.#mayExpectNoKeys ? await findKeyAction(execution, writes) : undefined
+    const action = this.#mayExpectNoKeys ? await findKeyAction(execution, writes, CHECKED_EARLY) : undefined
     if (action !== undefined) throw action.error
     const drops = new TemporaryTables(execution.planner, writes).drops()
     const statements = [...withLossCheck(writes, this.#journal.totals.state), ...drops]
@@ -195,7 +198,8 @@ export class OpenTransaction {
     await this.#prepareFor(execution, added)
     const { state, kinds } = this.#journal.totals
     const limited = limitTogether([...kinds, ...added], execution.sizeLimit, kinds.length).slice(kinds.length)
-    const earlier = { state, readDialect: this.#viewDialect, schema: () => this.#schema(execution) }
+    const schema = (): Promise<KnownSchema> => this.#schema(execution)
+    const earlier = { state, schema, readDialect: this.#viewDialect, mayMend: !this.#mayExpectNoKeys }
     const rewriter = new Rewriter(execution, limited, { atomicity: 'transaction', earlier })
     let last = await this.#attempt(execution, rewriter, await rewriter.rewrite())
     for (let attempt = 1; ; attempt += 1) {
@@ -206,6 +210,15 @@ export class OpenTransaction {
     const outcomes = forCaller(rewriter, last.outcomes)
     const results = outcomes.flatMap((outcome) => ('error' in outcome ? [] : [outcome.result]))
     checkResultSize(results, { limits: execution.limits, isApplied: false })
+    const { length } = this.#journal.writes
+    if (this.#mayExpectNoKeys && length < CHECKED_EARLY) {
+      const action = await findKeyAction(
+        execution,
+        [...this.#journal.writes, ...last.sent.slice(0, results.length)],
+        length,
+      )
+      if (action !== undefined) throw atIndex(action.error, action.at - length)
+    }
     const writes = results.flatMap(({ rowsAffected }, at) => {
       const one = withCeiling(last.sent[at] as CheckedStatement, undefined)
       return isRead(one.plan) ? [] : [{ changed: one.plan.kind === 'write' ? rowsAffected : undefined, ...one }]

@@ -86,6 +86,8 @@ export const describeLostChildren = (world: () => World): void => {
         await interact([], { foreignKeys: false, end: 'rollback' })
         await send(sqls)
       }
+      const many = Array<string>(101).fill('UPDATE lids SET jar = jar')
+      await expect(afterPragma(...many, REPLACE)).rejects.toMatchObject(refusal('another connection'))
       // With and without foreign keys, these change equally many rows in all.
       for (const sql of [REPLACE, 'DELETE FROM racks'])
         await expect(afterPragma(sql, 'UPDATE jars SET id = id')).rejects.toMatchObject(refusal('another connection'))

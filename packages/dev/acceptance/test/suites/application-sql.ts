@@ -214,8 +214,9 @@ export const describeApplicationSql = (of: () => TestCluster): void =>
       const client = createClient(configOf('shelves', 0))
       await client.batch(SHELVES, 'write')
       await using embedded = new EmbeddedClient({ url: `file:${join(folder, 'shelves.db')}`, syncUrl, authToken })
-      const replace = ["INSERT OR REPLACE INTO shelves VALUES (1, 'new')"]
+      const replace = ["INSERT OR REPLACE INTO shelves (id, label) VALUES (1, 'new')"]
       await expect(embedded.call('migrate', replace)).rejects.toThrow('came on another connection')
+      await expect(embedded.call('migrate', ['DROP TABLE shelves'])).rejects.toThrow('without syncUrl')
       await embedded.call('migrate', ['ALTER TABLE shelves ADD height', 'UPDATE shelves SET height = 2'])
       await client.migrate(replace)
       expect(await rowsOf(client, 'SELECT label, height, (SELECT count(*) FROM jars) FROM shelves')).toEqual([
