@@ -84,8 +84,9 @@ export const loadFile = <S extends TObject>(
   // Of a file that can't be read nothing was checked, overrides included.
   const file = clean(program.schema, document.usable ? merged() : {}, findings)
   if (document.usable) program.check(file, reporter)
-  if (faults.length > 0) throw configInvalid(program.name, faults)
-  return { file, warnings }
+  const { oddSpaces = [] } = document
+  if (faults.length > 0) throw configInvalid(program.name, [...oddSpaces, ...faults])
+  return { file, warnings: [...oddSpaces.map((odd) => `${formatOrigin(odd)}: ${odd.message}`), ...warnings] }
 }
 
 const openDocument = ({ file, text, directory }: ConfigSources): YamlDocument => {

@@ -403,6 +403,31 @@ describe('faults together', () => {
     ])
   })
 
+  test.each([
+    ['log:\n  level:\u00a0info\n  format: json', '2:9'],
+    ['log:\u00a0\n  level: info', '1:5'],
+    ['log:\n  level\u00a0: info', '2:8'],
+    ['log:\n\u00a0\u00a0level: info', '2:1'],
+    ['log:\r\n  level: info\u202f\r\n', '2:14'],
+    ['node:\n  listen_addresses:\n    -\u00a0/ip4/127.0.0.1/tcp/1', '3:6'],
+  ])('a no-break space is named as the cause in %j', (yaml, place) => {
+    const fault = faultsOf(loadNodeConfig, { yaml }).find(({ message }) => message.startsWith('a no-break space (U+'))
+    expect(fault && summary(fault)).toBe(`${place} YAML_SYNTAX `)
+  })
+
+  test('a no-break space in a valid file is a warning, unless it is inside of a text or a comment', () => {
+    const warnings = (text: string) => loadNodeConfig({ file: 'test.yaml', text, directory: DIRECTORY }).warnings
+    expect(warnings('node:\n  data_dir: \u00a0/srv')).toEqual([expect.stringContaining('test.yaml:2:13: a no-break')])
+    expect(warnings('node: # a:\u00a0b\u00a0\n  data_dir: my\u00a0data')).toEqual([])
+  })
+
+  test('a CR alone ends a line, and also a comment', () => {
+    expect(faultsOf(loadNodeConfig, { yaml: 'log:\r  level: info\r' })).toEqual([])
+    expect(faultsOf(loadNodeConfig, { yaml: '# mine\rlog:\r  level: loud\r' }).map(summary)).toEqual([
+      '3:10 WRONG_VALUE log.level',
+    ])
+  })
+
   test('a secret is not shown', () => {
     const yaml =
       'auth: {jwt: [{algorithm: HS256, key: 424242}], api_keys: [{id: a, app: x, scope: read, hash: 9s3cr3t}]}'

@@ -13,6 +13,7 @@ import {
 import type { ConfigFault, FaultCode, Origin } from '../faults.js'
 import { isMapping, type KeyPath } from '../key-path.js'
 import { keepNamesAsWritten } from './names-as-written.js'
+import { findOddSpaces } from './odd-spaces.js'
 import { tooDeepAt } from './too-deep.js'
 
 /** Largest configuration file. It holds at most some thousand API keys. */
@@ -27,6 +28,8 @@ export interface YamlDocument {
   readonly values: Record<string, unknown>
   /** Syntax errors and duplicate keys. */
   readonly faults: readonly ConfigFault[]
+  /** Invisible characters that probably are mistakes. They explain other faults, and are only warnings without those. */
+  readonly oddSpaces?: readonly ConfigFault[]
   /** Whether the values can be looked at in spite of the faults. */
   readonly usable: boolean
   /** Where a key or its value stands; the nearest ancestor that exists where it doesn't. */
@@ -53,7 +56,13 @@ const child = (document: Document, parent: Node | undefined, part: string | numb
 }
 
 /** Reads a YAML 1.2 text. Never throws: what is wrong with it is in `faults`. */
-export const readYaml = (text: string, source: string): YamlDocument => {
+export const readYaml = (given: string, source: string): YamlDocument => {
+  // YAML 1.2 allows a CR alone as a line end, but the parser does not.
+  const text = given.replace(/\r(?!\n)/g, '\n')
+  return { ...parse(text, source), oddSpaces: findOddSpaces(text, source) }
+}
+
+const parse = (text: string, source: string): YamlDocument => {
   const lines = new LineCounter()
   const deepAt = tooDeepAt(text)
   const document = parseDocument(deepAt === undefined ? text : '', { lineCounter: lines, prettyErrors: false })
