@@ -14,6 +14,9 @@ export type TransactionControl =
 
 const FIRST_WORDS = /^(?:begin|commit|end|rollback|savepoint|release)\b/i
 
+const CONCURRENT_HINT =
+  'SQLite has no BEGIN CONCURRENT. Use BEGIN IMMEDIATE: the writers of a database take turns, so they need no retry after a conflict'
+
 /** What a statement does to a transaction. Undefined for a statement that works in it, or that is not understood: the planner says why. */
 export const transactionControl = (sql: string): TransactionControl | undefined => {
   const start = startOfStatement(sql, 0)
@@ -37,6 +40,7 @@ export const readControl = (cursor: Cursor): TransactionControl => {
 
 const readWords = (cursor: Cursor): TransactionControl => {
   if (cursor.accept('BEGIN')) {
+    if (cursor.keyword() === 'CONCURRENT') throw cursor.unexpected(CONCURRENT_HINT)
     const immediate = cursor.accept('IMMEDIATE') || cursor.accept('EXCLUSIVE')
     if (!immediate) cursor.accept('DEFERRED')
     skipTransaction(cursor)

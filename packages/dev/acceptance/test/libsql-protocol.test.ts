@@ -1,4 +1,7 @@
+import { once } from 'node:events'
+import { get } from 'node:http'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import { createClient } from '@libsql/client/web'
@@ -14,7 +17,7 @@ beforeAll(async () => {
   const keys = { one: { app: 'demo', scope: 'write', databases: ['main'] } } as const
   cluster = await startTestCluster({
     nodes: 1,
-    sets: ['http.listen=127.0.0.1:0', 'database.replication_factor=1'],
+    sets: ['http.listen=127.0.0.1:0', 'database.replication_factor=1', 'http.database_domain=db.test'],
     gateway: false,
     keys,
   })
@@ -71,7 +74,38 @@ const count = async (): Promise<unknown> => rowsOf((await run('SELECT count(*) F
 
 beforeEach(() => run('DROP TABLE IF EXISTS t', 'CREATE TABLE t (x INTEGER UNIQUE)'))
 
+describe("Turso's shell", () => {
+  const dump = async (path: string, token = cluster.keys.one, host = 'localhost') => {
+    const request = get(`${cluster.nodes[0]?.url}${path}`, { headers: { host, authorization: `Bearer ${token}` } })
+    const [response] = await once(request, 'response')
+    return [response.statusCode, await text(response)]
+  }
+
+  test('gets a dump at each form of the address', async () => {
+    await run('INSERT INTO t VALUES (7)')
+    const whole = [200, expect.stringMatching(/CREATE TABLE t .*INSERT INTO "?t"?.*7.*COMMIT;/s)]
+    for (const path of ['/dump', '//dump']) expect(await dump(path)).toEqual(whole)
+    for (const path of ['/db/main/dump', '/db/main//dump']) expect(await dump(path, cluster.key)).toEqual(whole)
+    expect(await dump('/dump', cluster.key, 'main.db.test')).toEqual(whole)
+    expect(await dump('/dump', (await cluster.ask(0, { op: 'createToken', database: 'main' })).token)).toEqual(whole)
+  })
+
+  test('gets no dump with a narrow token, of another database, or without a name', async () => {
+    const { token } = await cluster.ask(0, { op: 'createToken', database: 'main', rowsOnly: true })
+    expect(await dump('/dump', token)).toEqual([403, expect.stringContaining('FORBIDDEN')])
+    expect(await dump('/db/other/dump')).toEqual([403, expect.stringContaining('other')])
+    expect(await dump('/db/other/dump', cluster.key)).toEqual([404, expect.stringContaining('other')])
+    expect(await dump('/dump', cluster.key)).toEqual([400, expect.stringContaining('/db/NAME/')])
+    expect(await dump('/dump', 'wrong')).toEqual([401, expect.any(String)])
+  })
+})
+
 describe('statements', () => {
+  test('BEGIN CONCURRENT is refused with what to use instead', async () => {
+    const { results } = await send([execute('BEGIN CONCURRENT'), { type: 'sequence', sql: 'BEGIN CONCURRENT; COMMIT' }])
+    for (const { error } of results) expect(JSON.stringify(error)).toContain('Use BEGIN IMMEDIATE')
+  })
+
   test('have columns, rows, counts, and integers of 64 bits as texts', async () => {
     const args = [integer(9223372036854775807n), { type: 'text', value: 'hello' }]
     const { status, baton, results } = await send([execute('SELECT ? AS n, ? AS t', { args, want_rows: true }), CLOSE])

@@ -17,12 +17,13 @@ import { BytesOutput } from './irregular.js'
 
 /** An endpoint that uploads or downloads a file of any size. Its input is in the query string. */
 export interface FileEndpoint extends EndpointSpec {
-  /** @param nodes `call` sends each step of the job, and `signal` aborts when the client disconnects */
-  serve(
-    input: unknown,
-    nodes: { readonly call: AskNodes; readonly signal: AbortSignal },
-    request: HttpRequest,
-  ): Promise<HttpResponse>
+  serve(input: unknown, nodes: JobLine, request: HttpRequest): Promise<HttpResponse>
+}
+
+/** `call` sends each step of a job, and `signal` aborts when the client disconnects. */
+interface JobLine {
+  readonly call: AskNodes
+  readonly signal: AbortSignal
 }
 
 /** An upload fails when the client sends nothing for this long. */
@@ -48,11 +49,8 @@ const importInput = closedObject({
   ),
 })
 const { tables, rows, left_out, orphans, notes, is_behind } = DECLARED.import.output.properties
-const ImportOutput = Type.Unsafe({
-  type: 'object',
-  properties: { tables, rows, left_out, orphans, notes, is_behind },
-  required: ['tables', 'rows'],
-})
+const IMPORT_FIELDS = { tables, rows, left_out, orphans, notes, is_behind }
+const ImportOutput = Type.Unsafe({ type: 'object', properties: IMPORT_FIELDS, required: ['tables', 'rows'] })
 const checkImport = createInputChecker(importInput)
 
 /** All endpoints that upload or download a file. */
@@ -67,18 +65,11 @@ export const FILE_ENDPOINTS: readonly FileEndpoint[] = [
     input: beginExport.input,
     output: BytesOutput,
     responseTypes: Object.values(MEDIA_TYPES),
-    serve: async (input, { call, signal }) => {
+    serve: async (input, nodes) => {
       const operation = beginExport.operation(input, 'plain') as OperationOf<'export'>
-      const { bytes, stream } = await openExport(call, operation, { signal })
-      return {
-        status: 200,
-        headers: {
-          'content-type': MEDIA_TYPES[operation.format],
-          'content-length': String(bytes),
-          'content-disposition': `attachment; filename="${fileName(operation, new Date())}"`,
-        },
-        body: stream,
-      }
+      const { headers, ...response } = await sendExport(operation, nodes)
+      const disposition = `attachment; filename="${fileName(operation, new Date())}"`
+      return { ...response, headers: { ...headers, 'content-disposition': disposition } }
     },
   },
   {
@@ -100,7 +91,9 @@ export const FILE_ENDPOINTS: readonly FileEndpoint[] = [
       const length = headers.get('content-length')
       const bytes = length === null ? undefined : Number(length)
       const imported = await sendImport(call, operation, { source: chunksOf(openBody()), bytes, signal })
-      return { status: 200, headers: { 'content-type': JSON_TYPE }, body: writeBody({ ...imported }, 'plain') }
+      // The SDK adds names in camel case.
+      const output = Object.fromEntries(Object.entries(imported).filter(([field]) => field in IMPORT_FIELDS))
+      return { status: 200, headers: { 'content-type': JSON_TYPE }, body: writeBody(output, 'plain') }
     },
   },
 ]
@@ -110,17 +103,32 @@ export const serveFile = (endpoint: FileEndpoint, components: GuardComponents & 
   method: endpoint.method,
   path: endpoint.path,
   guard: createStreamingGuard(components),
-  handle: async (request, { credential }) => {
-    const { search, requestId, onDisconnect } = request
-    const { transport, config } = components
-    const input = queryInput(search, endpoint.input)
-    const disconnect = new AbortController()
-    onDisconnect(() => disconnect.abort())
-    const options = { credential, requestId, timeoutMs: config.transactionTimeoutMs }
-    const call: AskNodes = async (operation, signal) => (await transport.call(operation, { ...options, signal })).result
-    return endpoint.serve(input, { call, signal: disconnect.signal }, request)
-  },
+  handle: async (request, { credential }) =>
+    endpoint.serve(queryInput(request.search, endpoint.input), jobLineOf(components, request, credential), request),
 })
+
+/** The way to the nodes for the job of a request. */
+export const jobLineOf = (
+  { transport, config }: CallComponents,
+  { requestId, onDisconnect }: HttpRequest,
+  credential: string,
+): JobLine => {
+  const disconnect = new AbortController()
+  onDisconnect(() => disconnect.abort())
+  const options = { credential, requestId, timeoutMs: config.transactionTimeoutMs }
+  const call: AskNodes = async (operation, signal) => (await transport.call(operation, { ...options, signal })).result
+  return { call, signal: disconnect.signal }
+}
+
+/** Runs an export, and responds with its file. */
+export const sendExport = async (
+  operation: OperationOf<'export'>,
+  { call, signal }: JobLine,
+): Promise<HttpResponse> => {
+  const { bytes, stream } = await openExport(call, operation, { signal })
+  const headers = { 'content-type': MEDIA_TYPES[operation.format], 'content-length': String(bytes) }
+  return { status: 200, headers, body: stream }
+}
 
 /** Returns a name like `users-20260102T030405Z.sqlite`, so that exports sort by the time they were taken. */
 const fileName = ({ database, table, format }: OperationOf<'export'>, now: Date): string => {

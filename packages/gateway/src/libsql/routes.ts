@@ -22,7 +22,8 @@ import { DbClusterError, type ErrorBody, fromErrorBody, type RowsResult, valuesO
 import { isRawResult } from '@dbcluster/protocol/internal'
 import { createSqlPlanner, isRead, type SqlPlanner, type StatementPlan } from '@dbcluster/sql'
 import { type CallComponents, callNodes } from '../call-nodes.js'
-import { createBufferedGuard, type GuardComponents } from '../guards/guards.js'
+import { jobLineOf, sendExport } from '../endpoints/files.js'
+import { createBufferedGuard, createStreamingGuard, type GuardComponents } from '../guards/guards.js'
 import { readJsonText } from '../read-json-text.js'
 import { refusingKeyedWrites } from '../request/idempotency-key.js'
 import { parseLibsqlJson } from '../request/json.js'
@@ -123,6 +124,16 @@ export const createLibsqlRoutes = (components: GuardComponents & CallComponents)
     method: 'GET',
     handle: async () => ({ status: 200, headers: { 'content-type': 'text/plain; charset=utf-8' }, body }),
   })
+  // The command `.dump` of Turso's shell prints this response.
+  const dump: GuardedRoute = {
+    method: 'GET',
+    path: '/dump',
+    guard: createStreamingGuard(components),
+    handle: (request, { credential }) => {
+      const database = request.pathValues.database ?? databaseOfHost(request.headers.get('host'), config)
+      return sendExport({ op: 'export', database, format: 'sql' }, jobLineOf(components, request, credential))
+    },
+  }
   const routes: readonly Route[] = [
     { path: '/v1', ...plainText('The protocol of libSQL clients, version 1\n') },
     { path: '/v1/execute', ...onStream(single('execute')) },
@@ -135,7 +146,7 @@ export const createLibsqlRoutes = (components: GuardComponents & CallComponents)
     { path: '/health', ...plainText('ok\n') },
     { path: '/version', ...plainText(`dbcluster ${config.version}\n`) },
     // These clients append their paths to the URL as it is, so its last slash is doubled.
-    ...createSyncRoutes(components).flatMap((route) => [route, { ...route, path: `/${route.path}` }]),
+    ...[dump, ...createSyncRoutes(components)].flatMap((route) => [route, { ...route, path: `/${route.path}` }]),
   ]
   return [
     ...WITHOUT_SLASH.map((path) => ({ method: 'POST', path, handle: refuseWithoutSlash })),

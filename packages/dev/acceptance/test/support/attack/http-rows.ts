@@ -32,6 +32,11 @@ const syncRequest = (route: string, database: string): SampleRequest | undefined
   return { endpoint: route, op: 'sync', method: 'GET', path }
 }
 
+const dumpRequest = (route: string, database: string): SampleRequest | undefined =>
+  /^GET .*\/dump$/.test(route)
+    ? { endpoint: route, op: 'export', method: 'GET', path: route.slice(4).replace(':database', database) }
+    : undefined
+
 /** Its database does not exist, and a reader cannot create it. The other routes of libSQL have that error within a 200. */
 const FAILS_FOR_READERS = '/v1/execute'
 
@@ -68,7 +73,11 @@ export const sampledRoutes = (database: string) => {
   const samples = new Map(sampleRequests(database).map((sample) => [sample.endpoint, sample]))
   return routesOfGateway().map((route) => {
     const [method = '', path = ''] = route.split(' ')
-    const sample = samples.get(route) ?? libsqlRequest(route, database) ?? syncRequest(route, database)
+    const sample =
+      samples.get(route) ??
+      libsqlRequest(route, database) ??
+      syncRequest(route, database) ??
+      dumpRequest(route, database)
     if (sample === undefined && !isPublic(path) && !isMistyped(path) && !isUnsupported(route))
       throw new Error(`${route} is attacked by nobody`)
     return { route, method, path, sample }
@@ -99,6 +108,7 @@ export const httpRows = (baseUrl: string, database: string): readonly AttackRow[
       held: ({ reads }) => {
         if (isUnsupported(route)) return ['409']
         if (reads && path.includes(':generation')) return [path.startsWith('/db/') ? '409' : '400']
+        if (reads && /^\/+dump$/.test(path)) return ['400']
         if (isMistyped(path) || (reads && path === FAILS_FOR_READERS)) return ['400']
         return path.startsWith('/assets/') ? ['404'] : heldStatus(sample?.op, reads)
       },
