@@ -40,7 +40,7 @@ import {
   toObjects,
   toOutcome,
 } from './results.js'
-import { toNodeSettings } from './spelling.js'
+import { toNodeSettings, withoutStaleNames } from './spelling.js'
 import { type SqlFragment, type SqlInterpolation, sql as sqlTag } from './sql.js'
 import type { SqlInputArgs } from './sql-values.js'
 import { type StatementInput, toStatement, toStatements } from './statements.js'
@@ -213,8 +213,9 @@ export class Database {
    * @throws DbClusterError `INVALID_VALUE`, `UPGRADE_REQUIRED`
    */
   async changeSettings(change: SettingsChange, options?: CallOptions): Promise<SettingsResult> {
+    const fields = toNodeSettings(await withoutStaleNames(change, () => this.settings(options)))
     // The result of another database's `settings` must not redirect the change.
-    return this.#caller.sendAsIs({ ...toNodeSettings(change), op: 'changeSettings', database: this.name }, options)
+    return this.#caller.sendAsIs({ ...fields, op: 'changeSettings', database: this.name }, options)
   }
 
   /** What the nodes have counted for this database, and its top statements. */

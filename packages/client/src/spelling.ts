@@ -7,8 +7,8 @@ import { fieldsFrom, optionNames } from './options.js'
 export type ResultOf<O extends keyof Results> = Results[O]
 
 /**
- * Copies a result, and adds each field under its name in camel case. The added names are not enumerable, so a program that prints,
- * stores or compares a result sees each value once, as the node has named it.
+ * Copies a result, and adds each field under its name in camel case. Both names are enumerable, so a copy of the result and its JSON
+ * have both.
  * @typeParam T the SDK's type of the result
  */
 export const withCamelCase = <T>(result: unknown): T => {
@@ -16,8 +16,8 @@ export const withCamelCase = <T>(result: unknown): T => {
   if (Array.isArray(result)) return result.map(withCamelCase) as T
   const copy: Record<string, unknown> = { ...result }
   for (const [name, given] of Object.entries(result)) {
-    copy[name] = USER_KEYED.includes(name) ? given : withCamelCase(given)
-    if (name.includes('_')) Object.defineProperty(copy, camelCase(name), aliasOf(name))
+    copy[camelCase(name)] = USER_KEYED.includes(name) ? given : withCamelCase(given)
+    if (name.includes('_')) Object.defineProperty(copy, name, aliasOf(camelCase(name)))
   }
   return copy as T
 }
@@ -30,9 +30,28 @@ export const toNodeSettings = (change: SettingsChange): SettingsChange => {
   return { ...Object.fromEntries(others), ...fieldsFrom('changeSettings', { ...change }) }
 }
 
+/**
+ * A program may change one name of a setting in a copy of the settings. Then the two names differ, and this removes the one that still has the
+ * present value.
+ * @param read gets the present settings. It is called only if two names differ
+ */
+export const withoutStaleNames = async (
+  change: SettingsChange,
+  read: () => Promise<object>,
+): Promise<SettingsChange> => {
+  const given: Readonly<Record<string, unknown>> = { ...change }
+  const twice = Object.keys(given).filter((name) => name.includes('_') && camelCase(name) in given)
+  const differing = twice.filter((name) => given[name] !== undefined && given[name] !== given[camelCase(name)])
+  if (differing.length === 0) return change
+  const present: Readonly<Record<string, unknown>> = { ...(await read()) }
+  const stale = differing.map(camelCase).filter((name) => given[name] === present[name])
+  return Object.fromEntries(Object.entries(given).filter(([name]) => !stale.includes(name)))
+}
+
 /** Both names stand for one value, also after an assignment. */
 const aliasOf = (name: string): PropertyDescriptor & ThisType<Record<string, unknown>> => ({
   configurable: true,
+  enumerable: true,
   get() {
     return this[name]
   },

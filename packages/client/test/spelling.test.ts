@@ -11,24 +11,28 @@ const clientThatGets = (result: object, sent: Operation[] = []): Client => {
   return createClientOver({ call } as unknown as Transport)
 }
 
-test('a result has both spellings at any depth, and the JSON that the node has sent', async () => {
+test('a result has both spellings at any depth, also in a copy and in JSON', async () => {
   const result = { silent_nodes: [], databases: [{ replicas_up: 3, last_query: null }] }
   const page = await clientThatGets(result).databases.page()
   const [first] = page.databases
   expect([page.silentNodes, first?.replicasUp, first?.replicas_up, first?.lastQuery]).toEqual([[], 3, 3, null])
-  expect(JSON.stringify(page)).toBe(JSON.stringify(result))
+  const databases = [{ replicas_up: 3, replicasUp: 3, last_query: null, lastQuery: null }]
+  for (const copy of [{ ...page }, JSON.parse(JSON.stringify(page))])
+    expect(copy).toEqual({ silent_nodes: [], silentNodes: [], databases })
 })
 
-test('a setting that is assigned under its name in camel case is sent', async () => {
+test.each(['maxSize', 'max_size'])('a setting that is changed as %s in a result or its copy is sent', async (name) => {
   const sent: Operation[] = []
   const db = await clientThatGets({ max_size: 1 }, sent).database('a')
-  await db.changeSettings(Object.assign(await db.settings(), { maxSize: 2 }))
-  expect(sent.at(-1)).toEqual({ op: 'changeSettings', database: 'a', max_size: 2 })
+  for (const settings of [await db.settings(), { ...(await db.settings()) }]) {
+    await db.changeSettings(Object.assign(settings, { [name]: 2 }))
+    expect(sent.at(-1)).toEqual({ op: 'changeSettings', database: 'a', max_size: 2 })
+  }
 })
 
 test('a page that a program of an earlier release has built still has the exported type', async () => {
   const page: ListPage<string> = { databases: [], next_cursor: null }
-  expect(await clientThatGets(page).databases.listPage()).toEqual(page)
+  expect(await clientThatGets(page).databases.listPage()).toMatchObject({ ...page })
 })
 
 test('results that the SDK puts together have camel case too', async () => {
@@ -74,7 +78,7 @@ test.each([
   const sent: Operation[] = []
   const { database } = await clientThatGets({}, sent).databases.create('a', { settings })
   await database.changeSettings({ ...settings, labels: { maxSize: 'x' } })
-  expect(sent).toEqual([
+  expect(sent.filter(({ op }) => op !== 'settings')).toEqual([
     { op: 'create', database: 'a', call: expect.any(String), settings: expected },
     { op: 'changeSettings', database: 'a', ...expected, labels: { maxSize: 'x' } },
   ])

@@ -13,6 +13,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander'
 import { type BackupLine, withBackups } from '../connection/backup-line.js'
 import type { JsonOptions, ProcessInit } from '../connection/key-connection.js'
 import { integerOption, keyOptions } from '../terminal/options.js'
+import { resultJson } from '../terminal/result-json.js'
 import { table } from '../terminal/table.js'
 import { formatCount } from '../terminal/units.js'
 
@@ -65,7 +66,7 @@ const list = async (line: BackupLine, options: JobsOptions): Promise<void> => {
   const filter = { ...appOf(options), ...(state && { state }), ...(limit && { limit }) }
   const found = await line.ask<'jobs'>({ op: 'jobs', ...filter })
   const text = found.jobs.length === 0 ? 'no jobs' : jobTable(line, found.jobs)
-  process.stdout.write(`${json ? JSON.stringify(found) : text}\n`)
+  process.stdout.write(`${json ? resultJson(found) : text}\n`)
   if (found.jobs.length === limit) process.stderr.write(`these are the first ${limit}; --limit shows more\n`)
   if (found.unreachable.length === 0) return
   const nodes = formatCount(found.unreachable.length, 'node')
@@ -93,7 +94,7 @@ const show = (line: BackupLine, job: JobInfo, { json }: JobsOptions): void => {
   )
   // An error may quote a tenant's file.
   const lines = [jobTable(line, [job]), ...remarks.map((text) => text.replace(/\p{Cc}/gu, ' '))]
-  process.stdout.write(`${json ? JSON.stringify(job) : lines.join('\n')}\n`)
+  process.stdout.write(`${json ? resultJson(job) : lines.join('\n')}\n`)
 }
 
 const jobTable = ({ nameOf }: BackupLine, jobs: readonly JobInfo[]): string =>

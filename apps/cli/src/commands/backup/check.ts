@@ -3,6 +3,7 @@ import type { BackupLine, NamedDatabase } from '../../connection/backup-line.js'
 import { followJob } from '../../connection/follow-job.js'
 import { describeGap } from '../../terminal/history-text.js'
 import { ProgressLine } from '../../terminal/progress-line.js'
+import { resultJson } from '../../terminal/result-json.js'
 import { table } from '../../terminal/table.js'
 import { withoutControls } from '../../terminal/text-width.js'
 import { formatAge, formatBytes } from '../../terminal/units.js'
@@ -34,7 +35,7 @@ export const checkBackups = async (
   } finally {
     progress.clear()
   }
-  process.stdout.write(`${json ? JSON.stringify(found, undefined, 2) : describe(found)}\n`)
+  process.stdout.write(`${json ? resultJson(found, 2) : describe(found)}\n`)
   return found.every((one) => resultOf(one) === 'ok')
 }
 

@@ -5,6 +5,7 @@ import { hasFilters, type SelectorOptions, selectorOptions } from '../../selecti
 import { withTargets } from '../../selection/targets.js'
 import { listed } from '../../terminal/listed.js'
 import { databaseOptions } from '../../terminal/options.js'
+import { resultJson } from '../../terminal/result-json.js'
 import { print } from '../../terminal/screen.js'
 import { withoutControls } from '../../terminal/text-width.js'
 import { formatCount } from '../../terminal/units.js'
@@ -38,7 +39,7 @@ export const addBehindCommand = (db: Command, init: ProcessInit): void => {
             template,
             ...(options.copies && { copies: true }),
           })
-          print(process.stdout, json ? [JSON.stringify(result, undefined, 2)] : describeBehind(result, names.length))
+          print(process.stdout, json ? [resultJson(result, 2)] : describeBehind(result, names.length))
           if (result.templates.length === 0 || result.groups.some(({ state }) => state !== 'ahead'))
             process.exitCode = BEHIND_EXIT_CODE
         },

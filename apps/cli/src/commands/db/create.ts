@@ -3,6 +3,7 @@ import { type Command, Option } from 'commander'
 import { withDatabase } from '../../connection/database-connection.js'
 import type { JsonOptions, ProcessInit } from '../../connection/key-connection.js'
 import { databaseOptions, noWakeOption } from '../../terminal/options.js'
+import { resultJson } from '../../terminal/result-json.js'
 import { readPairs, withTexts } from './set.js'
 
 interface CreateOptions extends JsonOptions {
@@ -54,7 +55,7 @@ export const addCreateCommand = (db: Command, init: ProcessInit): void => {
           const { database: _, ...result } = await client.databases.create(name, signUp)
           const outcome = result.created ? `${name} is created` : `${name} was created before, and is left as it is`
           const text = result.key ? `${outcome}\nIts key, which is shown only now: ${result.key.key}` : outcome
-          process.stdout.write(`${json ? JSON.stringify({ database: name, ...result }, undefined, 2) : text}\n`)
+          process.stdout.write(`${json ? resultJson({ database: name, ...result }, 2) : text}\n`)
           if (key !== undefined && result.key === undefined) throw noKey(name)
         })
       },

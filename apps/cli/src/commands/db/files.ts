@@ -19,6 +19,7 @@ import { describeFormulas, FormulaFinder } from '../../terminal/formula-finder.j
 import { describeOrphans, inFile, printNotes } from '../../terminal/import-report.js'
 import { databaseOptions, integerOption, noWakeOption } from '../../terminal/options.js'
 import { ProgressLine } from '../../terminal/progress-line.js'
+import { resultJson } from '../../terminal/result-json.js'
 import { formatBytes, formatCount } from '../../terminal/units.js'
 import { untilInterrupted } from '../../terminal/until-interrupted.js'
 
@@ -190,7 +191,7 @@ const importFile = (given: string, file: string, init: ProcessInit & ImportOptio
       if (init.json !== true) printNotes(process.stderr, shown, [...notes, ...orphans.map(describeOrphans)])
       const text =
         init.json === true
-          ? JSON.stringify({ database: name, ...result })
+          ? resultJson({ database: name, ...result })
           : `${name} was made: ${formatCount(rows, 'row')} in ${formatCount(tables, 'table')}`
       process.stdout.write(`${text}\n`)
       if (init.json !== true && left_out !== undefined)

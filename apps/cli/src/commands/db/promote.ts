@@ -7,6 +7,7 @@ import { findTarget } from '../../selection/moment.js'
 import { confirmName } from '../../terminal/ask-user.js'
 import { describeRestored, KEPT_IN_QUARANTINE } from '../../terminal/describe-restored.js'
 import { databaseOptions } from '../../terminal/options.js'
+import { resultJson } from '../../terminal/result-json.js'
 import { describeDiff } from './diff.js'
 
 interface PromoteOptions extends JsonOptions {
@@ -34,9 +35,7 @@ export const addPromoteCommand = (db: Command, init: ProcessInit): void => {
           await confirmName(target, `${diff}\n\n${consequences}`)
         }
         const done = await showJob({ op: 'promote', database, as }, { ask: line.ask, app, name: target })
-        const text = options.json
-          ? JSON.stringify(done)
-          : `${target} holds what ${branch} held ${describeRestored(done)}`
+        const text = options.json ? resultJson(done) : `${target} holds what ${branch} held ${describeRestored(done)}`
         process.stdout.write(`${text}\n`)
       }),
     )

@@ -14,6 +14,7 @@ import { changeEach } from '../../selection/each-database.js'
 import { hasFilters, type SelectorOptions, selectorOptions } from '../../selection/selector.js'
 import { withTargets } from '../../selection/targets.js'
 import { databaseOptions } from '../../terminal/options.js'
+import { resultJson } from '../../terminal/result-json.js'
 import { table } from '../../terminal/table.js'
 
 interface SetOptions extends JsonOptions, SelectorOptions {}
@@ -56,14 +57,14 @@ export const addSetCommand = (db: Command, init: ProcessInit): void => {
       }
       if (!isNamed || hasFilters(options)) {
         const lineOf = (settings: SettingsResult): string =>
-          json === true ? JSON.stringify(settings) : [settings.database, ...settingPairs(settings)].join(' ')
+          json === true ? resultJson(settings) : [settings.database, ...settingPairs(settings)].join(' ')
         return withTargets(isNamed ? [first] : [], { ...init, ...options }, (client, names) =>
           changeEach(names, (name) => apply(client, name).then(lineOf)),
         )
       }
       return withDatabase(first, { ...init, ...options }, async ({ client, name }) => {
         const settings = await apply(client, name)
-        const text = json === true ? JSON.stringify(settings, undefined, 2) : table(settingRows(settings))
+        const text = json === true ? resultJson(settings, 2) : table(settingRows(settings))
         process.stdout.write(`${text}\n`)
       })
     })

@@ -9,6 +9,7 @@ import {
   withNetwork,
 } from '../../connection/key-connection.js'
 import { databaseOptions, keyOptions, listOption } from '../../terminal/options.js'
+import { resultJson } from '../../terminal/result-json.js'
 import { durationOption } from '../../terminal/time-options.js'
 
 interface CreateOptions extends ConnectionOptions {
@@ -95,7 +96,7 @@ export const addApiKeyCommands = (keys: Command, init: ProcessInit): void => {
           ...(database === undefined ? {} : { opening: database }),
         }),
       )
-      const text = json ? JSON.stringify(found, undefined, 2) : found.map(describe).join('\n')
+      const text = json ? resultJson(found, 2) : found.map(describe).join('\n')
       process.stdout.write(text === '' ? 'no API keys\n' : `${text}\n`)
     })
 

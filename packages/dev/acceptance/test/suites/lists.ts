@@ -76,7 +76,11 @@ export const describeLists = (of: () => TestCluster): void =>
         for await (const name of databases.iterate({ limit: 1 })) names.push(name)
         expect(names).toEqual(NAMES)
         expect(await databases.list({ labels: { plan: 'pro', region: 'eu' } })).toEqual(['tenant-a'])
-        expect(await databases.listPage({ pattern: '*-b' })).toEqual({ databases: ['tenant-b'], next_cursor: null })
+        expect(await databases.listPage({ pattern: '*-b' })).toEqual({
+          databases: ['tenant-b'],
+          next_cursor: null,
+          nextCursor: null,
+        })
       }
     })
 
