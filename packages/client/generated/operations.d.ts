@@ -55,7 +55,7 @@ export interface Options {
     readonly copies?: boolean | undefined
     /** A part of the name. At most 256 characters. */
     readonly search?: string | undefined
-    /** Labels that the database has, with these values. */
+    /** Labels that the database has, with these values. `branch_of` and `restored_from` leave out the copies of an earlier database of that name. */
     readonly labels?: Readonly<Record<string, string>> | undefined
     readonly status?: "active" | "hibernating" | "waking" | "unavailable" | undefined
     /** The database to compare all with. @default for each database, the template of its sign-up */
@@ -89,7 +89,7 @@ export interface Options {
     readonly copies?: boolean | undefined
     /** A part of the name. At most 256 characters. */
     readonly search?: string | undefined
-    /** Labels that the database has, with these values. */
+    /** Labels that the database has, with these values. `branch_of` and `restored_from` leave out the copies of an earlier database of that name. */
     readonly labels?: Readonly<Record<string, string>> | undefined
     readonly status?: "active" | "hibernating" | "waking" | "unavailable" | undefined
     /** The most databases on the page: from 1 to 1,000. At most 1000. @default all */
@@ -144,7 +144,7 @@ export interface Options {
     readonly copies?: boolean | undefined
     /** A part of the name. At most 256 characters. */
     readonly search?: string | undefined
-    /** Labels that the database has, with these values. */
+    /** Labels that the database has, with these values. `branch_of` and `restored_from` leave out the copies of an earlier database of that name. */
     readonly labels?: Readonly<Record<string, string>> | undefined
     readonly status?: "active" | "hibernating" | "waking" | "unavailable" | undefined
     /** The most databases on the page. At most 1000. @default 100 */
@@ -172,7 +172,7 @@ export interface Options {
     readonly copies?: boolean | undefined
     /** A part of the name. At most 256 characters. */
     readonly search?: string | undefined
-    /** Labels that the database has, with these values. */
+    /** Labels that the database has, with these values. `branch_of` and `restored_from` leave out the copies of an earlier database of that name. */
     readonly labels?: Readonly<Record<string, string>> | undefined
     readonly status?: "active" | "hibernating" | "waking" | "unavailable" | undefined
     /** The most databases on the page: from 1 to 1,000. At most 1000. @default all */
@@ -265,7 +265,7 @@ export interface Options {
     readonly copies?: boolean | undefined
     /** A part of the name. At most 256 characters. */
     readonly search?: string | undefined
-    /** Labels that the database has, with these values. */
+    /** Labels that the database has, with these values. `branch_of` and `restored_from` leave out the copies of an earlier database of that name. */
     readonly labels?: Readonly<Record<string, string>> | undefined
     readonly status?: "active" | "hibernating" | "waking" | "unavailable" | undefined
     /** The most databases on the page: from 1 to 1,000. At most 1000. @default all */
@@ -463,15 +463,19 @@ export interface SchemaChange {
 export interface SchemaDiff {
   /** The differences, with tables first, and then sorted by name. Empty if the schemas are the same. */
   readonly changes: ReadonlyArray<SchemaChange>
-  /** Whether `from` has had a write since `database` was branched from it. Absent: it is no branch of `from`, or is older than release 0.5.0. */
+  /** Whether `from` has had a write since `database` was branched from it, also through other branches. Absent: it is no branch of `from`, or is older than release 0.5.0. */
   readonly originalChanged?: boolean
   /** @deprecated Use `originalChanged`. */ readonly original_changed?: boolean
+  /** Present if `database` stems from an earlier, deleted database of the name `from`. The present one may belong to another customer. */
+  readonly originalDeleted?: boolean
+  /** @deprecated Use `originalDeleted`. */ readonly original_deleted?: boolean
 }
 
 /** Databases that differ from one template in the same way. */
 export interface SchemaGroup {
   /** `behind`: they lack a migration. `ahead`: they have all, and more. `different`: they have the same migrations, and other definitions. `unknown`: the template was deleted, or no node has read one of the two schemas yet. */
   readonly state: "behind" | "different" | "ahead" | "unknown"
+  /** Their template. If they lack only migrations of that template's own template, it is the latter. */
   readonly template: string
   /** The first 100 migrations that they lack. Null if the names could not be read now. */
   readonly missing: ReadonlyArray<string> | null

@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { databaseHealth, type NameRange, settingsOf, toldCondition } from '@dbcluster/metadata'
+import { stemsFromEarlier } from '@dbcluster/metadata/internal'
 import {
   type DatabaseRecord,
   type DatabaseSummary,
@@ -84,9 +85,9 @@ export class Selection {
     return this.hasStatus(record)
   }
 
-  /** @internal Whether databases outside the selection decide on it: a pattern may fit only restored copies. */
+  /** @internal Whether databases outside the selection decide on it: a pattern may fit only restored copies, and a label may name one. */
   get dependsOnOthers(): boolean {
-    return this.#request.match !== undefined
+    return this.#request.match !== undefined || this.#originals.length > 0
   }
 
   /** @internal Whether a database passes the filter by status. */
@@ -113,7 +114,9 @@ export class Selection {
     for (let size = Math.min(limit + 1, SLICE); ; size = SLICE) {
       const slice = this.#slice(source, this.#start, { after, limit: size })
       for (const copy of slice.filter((record) => this.#mayLeaveOut(record))) await this.#decide(source, copy)
-      for (const record of slice) if (this.includes(record.name, record) && isWanted(record)) found.push(record)
+      for (const record of slice)
+        if (this.includes(record.name, record) && !this.#isOfEarlier(source, record) && isWanted(record))
+          found.push(record)
       if (found.length > limit || slice.length < size) return found
       after = slice.at(-1)?.name ?? after
       await nextTurn()
@@ -126,6 +129,18 @@ export class Selection {
     const last = items.length < found.length ? items.at(-1) : undefined
     const isAsked = Object.keys(selectionOf(this.#request)).length > 0
     return { items, paged: isAsked ? { next_cursor: last === undefined ? null : nameOf(last) } : {} }
+  }
+
+  /** The databases whose copies the labels of the request select. */
+  get #originals(): readonly string[] {
+    return ['branch_of', RESTORED_LABEL].flatMap((key) => this.#request.labels?.[key] ?? [])
+  }
+
+  /** Whether the name in such a label has passed to another database. While the name is unused, the label still selects the copy. */
+  #isOfEarlier(source: DatabaseSource, copy: DatabaseRecord): boolean {
+    if (this.#request.labels === undefined) return false
+    const present = this.#originals.flatMap((name) => recordOf(source, appPrefixOf(copy) + name))
+    return present.some((original) => stemsFromEarlier(copy, original))
   }
 
   /** What the full names of all selected databases begin with. */

@@ -1,12 +1,12 @@
-import { originalOf, stampOf, templateOf } from '@dbcluster/metadata/internal'
-import type { DatabaseRecord } from '@dbcluster/protocol'
+import { originalOf, stampOf, templateOf, templatesOf } from '@dbcluster/metadata/internal'
+import { type DatabaseRecord, lifeOf } from '@dbcluster/protocol'
 import { lacksMigration } from '@dbcluster/protocol/internal'
 
 interface Group {
   readonly key: string
   readonly stamp: string
-  /** A full name. Undefined also for branches and restored copies, which nobody has to migrate. */
-  readonly template: string | undefined
+  /** Its app, life, template and stamp are those of the whole group. */
+  readonly sample: DatabaseRecord
   readonly names: Set<string>
 }
 
@@ -22,19 +22,25 @@ export class StampCensus {
     if (before?.names.size === 0) this.#groups.delete(before.key)
     const stamp = stampOf(record)
     if (record.deleted || !record.established || stamp === undefined) return void this.#groupOf.delete(name)
-    const own = originalOf(record) === undefined ? templateOf(record) : undefined
-    const template = own && name.slice(0, name.indexOf('_') + 1) + own
-    const key = `${template} ${stamp}`
-    const group = this.#groups.get(key) ?? { key, stamp, template, names: new Set() }
+    const template = `${prefixOf(record)}${templateOf(record) ?? ''} ${record.decree.templateGeneration}`
+    const key = `${template} ${stamp} ${lifeOf(record)} ${isCopy(record)}`
+    const group = this.#groups.get(key) ?? { key, stamp, sample: record, names: new Set() }
     group.names.add(name)
     this.#groups.set(key, group)
     this.#groupOf.set(name, group)
   }
 
-  /** The full names of the databases that lack a migration of their template, in no order. */
+  /** The full names of the databases that lack a migration of one of their templates, in no order. */
   behind(): readonly string[] {
-    const isBehind = ({ stamp, template = '' }: Group): boolean =>
-      lacksMigration(stamp, this.#groupOf.get(template)?.stamp ?? stamp)
+    const isBehind = ({ stamp, sample }: Group): boolean =>
+      !isCopy(sample) &&
+      templatesOf(sample, (database) => this.#groupOf.get(prefixOf(sample) + database)?.sample).some(
+        ({ record }) => record !== undefined && lacksMigration(stamp, stampOf(record) ?? stamp),
+      )
     return [...this.#groups.values()].filter(isBehind).flatMap(({ names }) => [...names])
   }
 }
+
+/** Nobody has to migrate branches and restored copies. */
+const isCopy = (record: DatabaseRecord): boolean => originalOf(record) !== undefined
+const prefixOf = ({ name }: DatabaseRecord): string => name.slice(0, name.indexOf('_') + 1)

@@ -33,6 +33,7 @@ export {
   type QuarantinedReplicas,
   QuarantinedReplicasSchema,
 } from './peers/quarantine-question.js'
+export { BRANCH_POINTS_MAX } from './records/copy-sources.js'
 export { lifeIdOf } from './records/database-life.js'
 export { EMPTY_HASH, lacksMigration, readStamp, type StampRecord } from './records/schema-stamp.js'
 export { SYNC_FRAME_BYTES, SYNC_PAGE_BYTES, SYNC_PART_PAGES, type SyncClaim } from './records/sync.js'

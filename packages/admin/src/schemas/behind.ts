@@ -1,7 +1,13 @@
 import { authorize } from '@dbcluster/auth'
-import { originalOf, stampOf, templateOf } from '@dbcluster/metadata/internal'
+import { originalOf, stampOf, templatesOf } from '@dbcluster/metadata/internal'
 import { Selection, viewOf } from '@dbcluster/monitor'
-import { type DatabaseRecord, type Operation, type OperationResults, splitInternalName } from '@dbcluster/protocol'
+import {
+  type DatabaseRecord,
+  type Operation,
+  type OperationResults,
+  type SchemaGroup,
+  splitInternalName,
+} from '@dbcluster/protocol'
 import { readStamp } from '@dbcluster/protocol/internal'
 import type { RequestContext } from '@dbcluster/replica'
 import type { AdminComponents } from '../components.js'
@@ -23,12 +29,21 @@ interface Components extends Pick<AdminComponents, 'coordinator' | 'network' | '
   readMigrations(database: string): Promise<readonly unknown[]>
 }
 
-/** Databases with one template and the same migrations. */
-interface Group {
+/** A template, with its stamp if that is known. */
+interface Model {
   readonly template: string
-  /** Those of the first database and of the template, if both are known. */
-  readonly stamps: { readonly own: string; readonly wanted: string } | undefined
+  readonly wanted: string | undefined
+}
+
+/** Databases with the same templates and the same migrations. */
+interface Group {
+  /** The stamp of the first database. */
+  readonly own: string | undefined
+  /** Their template, then the template of that one, and so on. */
+  readonly models: readonly [Model, ...Model[]]
   readonly databases: string[]
+  /** How many have changed their schema in the last minute. */
+  changed: number
 }
 
 /** The operation `behind`. It compares the stamps in the records. @throws DbClusterError `INVALID_VALUE`; `DATABASE_NOT_FOUND` or `FORBIDDEN` for the template */
@@ -44,25 +59,28 @@ export const behind = async (node: Components, context: RequestContext, request:
   const byKey = new Map<string, Group>()
   const templates = new Set<string>()
   const sinceMs = node.nowMs() - MINUTE_MS
-  let migrated = 0
+  const find = (database: string): DatabaseRecord | undefined =>
+    view.sees(view.prefix + database) ? coordinator.database(view.prefix + database) : undefined
 
   const add = (record: DatabaseRecord): void => {
     const { database } = splitInternalName(record.name)
     if (!filters.copies && originalOf(record) !== undefined && !filters.match?.includes(database)) return
-    const template = given ?? templateOf(record) ?? database
-    const model = view.sees(view.prefix + template) ? coordinator.database(view.prefix + template) : undefined
-    const [own, wanted] = [stampOf(record), model && stampOf(model)]
-    if (model !== undefined && template !== database) templates.add(template)
-    if (!view.sees(view.prefix + template) || template === database) counts.without_template += 1
-    else if (own !== undefined && own === wanted) {
-      counts.up_to_date += 1
-      if ((record.schema?.atMs ?? 0) > sinceMs) migrated += 1
-    } else {
-      const stamps = own === undefined || wanted === undefined ? undefined : { own, wanted }
-      const key = `${template} ${stamps && readStamp(stamps.own).names}`
-      if (byKey.get(key)?.databases.push(database) === undefined)
-        byKey.set(key, { template, stamps, databases: [database] })
+    const chain = given === undefined ? templatesOf(record, find) : [{ database: given, record: find(given) }]
+    const [first, ...further] = chain.flatMap(({ database: template, record: model }, at): Model | [] => {
+      if (template === database || !view.sees(view.prefix + template) || (at > 0 && model === undefined)) return []
+      if (model !== undefined) templates.add(template)
+      return { template, wanted: model && stampOf(model) }
+    })
+    if (first === undefined) {
+      counts.without_template += 1
+      return
     }
+    const own = first.wanted && stampOf(record)
+    const key = `${first.template} ${own && readStamp(own).names} ${own && own === first.wanted}`
+    const group = byKey.get(key) ?? { own, models: [first, ...further], databases: [], changed: 0 }
+    byKey.set(key, group)
+    group.databases.push(database)
+    if ((record.schema?.atMs ?? 0) > sinceMs) group.changed += 1
   }
   // The scan lets other requests run between its slices, so the work is done inside of it.
   await new Selection(view, filters, nodesUp(network)).find(coordinator, (record) => {
@@ -71,14 +89,16 @@ export const behind = async (node: Components, context: RequestContext, request:
   })
 
   const found = [...byKey.values()].sort((a, b) => b.databases.length - a.databases.length)
-  await lookUpNames(node, found.slice(0, LOOKUPS_MAX))
-  const groups = found.map(({ template, stamps, databases }) => ({
-    ...(stamps ? node.stamps.judge(stamps.own, stamps.wanted) : ({ state: 'unknown', missing: null } as const)),
-    template,
-    count: databases.length,
-    databases: databases.slice(0, limit),
-  }))
-  for (const { state, count } of groups) counts[state] += count
+  const differing = found.filter(({ own, models }) => models.some(({ wanted }) => own && wanted && own !== wanted))
+  await lookUpNames(node, differing.slice(0, LOOKUPS_MAX))
+  let migrated = 0
+  const groups = found.flatMap((group) => {
+    const { databases, changed } = group
+    const verdict = judge(node.stamps, group)
+    counts[verdict?.state ?? 'up_to_date'] += databases.length
+    if (verdict === undefined) migrated += changed
+    return verdict === undefined ? [] : { ...verdict, count: databases.length, databases: databases.slice(0, limit) }
+  })
   return {
     counts,
     templates: [...templates].sort(),
@@ -87,12 +107,26 @@ export const behind = async (node: Components, context: RequestContext, request:
   }
 }
 
+/** How a group stands to its templates. Of the further ones, only a missing migration counts. @returns undefined if it is up to date */
+const judge = (
+  stamps: Stamps,
+  { own, models }: Group,
+): Pick<SchemaGroup, 'state' | 'missing' | 'template'> | undefined => {
+  const verdicts = models.map(({ template, wanted }) => {
+    if (own === undefined || wanted === undefined) return { state: 'unknown', missing: null, template } as const
+    return own === wanted ? undefined : { ...stamps.judge(own, wanted), template }
+  })
+  const inState = (state: SchemaGroup['state']) => verdicts.find((one) => one?.state === state)
+  return inState('behind') ?? verdicts[0] ?? inState('unknown')
+}
+
 /** Reads one database for each unknown list. A running migration goes by name, so the last of a group is the least likely to have changed. */
 const lookUpNames = async ({ stamps, readMigrations }: Components, groups: readonly Group[]): Promise<void> => {
   const samples = new Map<string, string>()
-  for (const group of groups)
-    if (group.stamps !== undefined)
-      samples.set(group.stamps.own, group.databases.at(-1) ?? '').set(group.stamps.wanted, group.template)
+  for (const { own, models, databases } of groups) {
+    if (own !== undefined) samples.set(own, databases.at(-1) ?? '')
+    for (const { template, wanted } of models) if (wanted !== undefined) samples.set(wanted, template)
+  }
   const unknown = [...samples].filter(([stamp]) => stamps.migrationsOf(stamp) === undefined)
   await Promise.allSettled(unknown.map(async ([, database]) => stamps.remember(await readMigrations(database))))
 }

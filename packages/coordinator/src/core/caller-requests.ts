@@ -60,7 +60,7 @@ export interface CallerRequests {
    * @param about.replacesUpTo the last generation that may be replaced, or 0 for none. A later one gives `CONFLICT`. Default: any
    * @param about.foreignKeys default: the configuration of this node
    * @param about.settings the initial settings of the database
-   * @param about.signUp is copied into the decree, as are `stamp`, `template`, `branchPoint`, `owners` and `ancestors`
+   * @param about.signUp is copied into the decree, as are `stamp` and the fields on its template and its sources
    * @param about.wake as for `ensure`
    * @param about.isChecked rqlited is known to open the file, so no process checks it first
    */
@@ -80,7 +80,9 @@ export interface CallerRequests {
           | 'signUp'
           | 'stamp'
           | 'template'
+          | 'templateGeneration'
           | 'branchPoint'
+          | 'branchPoints'
           | 'owners'
           | 'ancestors'
         >

@@ -26,7 +26,7 @@ import { type RequestContext, usedBytesOf } from '@dbcluster/replica'
 import { quoteIdentifier } from '@dbcluster/sql'
 import { asOwners, nextAncestors } from '../erasure/owners.js'
 import type { JobContext, Stage, StartJob } from '../work.js'
-import { branchPointOf } from './branch-point.js'
+import { nextBranchPoints } from './branch-point.js'
 import { checkUnreserved, type UnreservedComponents } from './check-unreserved.js'
 import { hasTables, runOwn, seedDatabase, seedIfEmpty } from './empty-target.js'
 import { awaitDecision, INSTALLED, seedOf } from './outcome.js'
@@ -92,10 +92,11 @@ export class Install {
     try {
       await mkdir(seedsDirectory, { recursive: true, mode: 0o700 })
       const fetched = await source(file, job)
+      const { settings: stored, generation = this.#sourceGeneration } = fetched
       const {
         decreed,
         report: { notes: remarks = [], ...report },
-      } = seedSchema(this.#node, this.#context.principal, { ...this.#request, file, stored: fetched.settings })
+      } = seedSchema(this.#node, this.#context.principal, { ...this.#request, file, stored, generation })
       const done = withNotes({ phase: 'done', ...report, ...fetched.report }, remarks)
       result = done
       const intend = (notes: readonly string[]): Promise<void> => {
@@ -141,7 +142,7 @@ export class Install {
       bytes,
       ...this.#ancestors(fetched),
       ...fetched.decreed,
-      ...(this.#request.kind === 'branch' && (await branchPointOf(fetched))),
+      ...(await nextBranchPoints(this.#node, { app: this.#context.principal.app, ...this.#request }, fetched)),
       ...(foreignKeys !== undefined && { foreignKeys }),
       ...(Object.keys(first).length > 0 && { settings: first }),
       ...(this.#request.signUp && { signUp: this.#request.signUp }),

@@ -1,5 +1,5 @@
 import type { AdminComponents, Stamps } from '@dbcluster/admin'
-import { stampOf, templateIn, templateOf } from '@dbcluster/metadata/internal'
+import { stampOf, templateIn, templateOf, templatesOf } from '@dbcluster/metadata/internal'
 import {
   type DatabaseRecord,
   type Decree,
@@ -10,6 +10,7 @@ import {
   type SettingValues,
   type TransferStatus,
 } from '@dbcluster/protocol'
+import { ANCESTORS_LEVEL } from '@dbcluster/protocol/internal'
 import type { InstallRequest } from './plan.js'
 
 /** What {@link seedSchema} needs from the node. */
@@ -17,38 +18,50 @@ export type SeedSchemaComponents = Pick<AdminComponents, 'coordinator'> & { read
 
 /** What the schema of a file means for the database that is made from it. */
 export interface SeedSchema {
-  readonly decreed: Pick<Decree, 'stamp' | 'template'>
+  readonly decreed: Pick<Decree, 'stamp' | 'template' | 'templateGeneration'>
   readonly report: Pick<TransferStatus, 'is_behind' | 'notes'>
 }
 
-/** Stamps the file of an install, and compares it with the template that the database will have. */
+/** An install with its file. */
+interface Seed extends InstallRequest {
+  readonly file: string
+  /** The settings of the source. */
+  readonly stored: SettingValues | undefined
+  /** The generation of the source that the file has come from; 0 for none of this network. */
+  readonly generation: number
+}
+
+/** Stamps the file of an install, and compares it with the templates that the database will have. */
 export const seedSchema = (
   { coordinator, stamps }: SeedSchemaComponents,
   { app, databases }: Principal,
-  {
-    kind,
-    source,
-    target,
-    file,
-    stored,
-  }: InstallRequest & { readonly file: string; readonly stored: SettingValues | undefined },
+  { kind, source, target, file, stored, generation }: Seed,
 ): SeedSchema => {
   const stamp = stampOfFile(stamps, file)
-  if (kind === 'create') return { decreed: stamp === undefined ? {} : { stamp }, report: {} }
+  const withLife = (templateGeneration: number | undefined): SeedSchema['decreed'] => ({
+    ...(stamp && { stamp }),
+    ...(templateGeneration && coordinator.level >= ANCESTORS_LEVEL && { templateGeneration }),
+  })
+  if (kind === 'create') return { decreed: withLife(generation), report: {} }
   const present = (name: string): DatabaseRecord | undefined => coordinator.database(internalName(app, name))
-  const relatives = [present(target), source === undefined ? undefined : coordinator.record(internalName(app, source))]
+  const from = source === undefined ? undefined : coordinator.record(internalName(app, source))
+  const isEarlier = from !== undefined && generation > 0 && generation < lifeOf(from)
+  const relative = [present(target), isEarlier ? undefined : from].find(
+    (record) => record !== undefined && (templateOf(record) ?? target) !== target,
+  )
   // If the name was deleted and made again, only the backup knows the template.
-  const isReused = relatives.some((record) => record !== undefined && lifeOf(record) > 1)
-  const template = [
-    ...relatives.map((record) => record && templateOf(record)),
-    kind === 'restore' && isReused ? templateIn(stored) : undefined,
-  ].find((name) => name !== undefined && name !== target)
-  const model = template === undefined ? undefined : present(template)
-  const wanted = model && stampOf(model)
-  const shown = databases === undefined ? `its template ${template}` : 'its template'
+  const isReused = [present(target), from].some((record) => record !== undefined && lifeOf(record) > 1)
+  const template = relative ? templateOf(relative) : kind === 'restore' && isReused ? templateIn(stored) : undefined
+  if (template === undefined || template === target) return { decreed: withLife(undefined), report: {} }
+  const models = relative ? templatesOf(relative, present) : [{ database: template, record: present(template) }]
+  const reports = models.map(({ database, record }) => {
+    const wanted = record && stampOf(record)
+    const shown = databases === undefined ? `its template ${database}` : 'its template'
+    return stamp && wanted && stamp !== wanted ? reportOn(stamps.judge(stamp, wanted).state, shown) : {}
+  })
   return {
-    decreed: { ...(stamp && { stamp }), ...(template && { template }) },
-    report: stamp && wanted && stamp !== wanted ? reportOn(stamps.judge(stamp, wanted).state, shown) : {},
+    decreed: { template, ...withLife(relative?.decree.templateGeneration) },
+    report: reports.find(({ is_behind }) => is_behind) ?? reports[0] ?? {},
   }
 }
 

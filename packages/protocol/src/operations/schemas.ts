@@ -77,8 +77,10 @@ export interface TableSchema {
 export interface SchemaDiff {
   /** The differences, with tables first, and then sorted by name. Empty if the schemas are the same. */
   readonly changes: readonly SchemaChange[]
-  /** Whether `from` has had a write since `database` was branched from it. Absent: it is no branch of `from`, or is older than release 0.5.0. */
+  /** Whether `from` has had a write since `database` was branched from it, also through other branches. Absent: it is no branch of `from`, or is older than release 0.5.0. */
   readonly original_changed?: boolean
+  /** Present if `database` stems from an earlier, deleted database of the name `from`. The present one may belong to another customer. */
+  readonly original_deleted?: boolean
 }
 
 /** A table, index, view or trigger that differs between two schemas. */
@@ -117,6 +119,7 @@ export interface SchemaGroup {
    * `unknown`: the template was deleted, or no node has read one of the two schemas yet.
    */
   readonly state: 'behind' | 'different' | 'ahead' | 'unknown'
+  /** Their template. If they lack only migrations of that template's own template, it is the latter. */
   readonly template: string
   /** The first 100 migrations that they lack. Null if the names could not be read now. */
   readonly missing: readonly string[] | null

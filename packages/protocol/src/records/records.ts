@@ -3,6 +3,7 @@ import { LIMITS } from '../limits.js'
 import { NODE_NAME_PATTERN } from '../names.js'
 import { BallotSchema, PeerIdSchema } from './ballot.js'
 import { type VectorClock, VectorClockSchema } from './clock-schema.js'
+import { AncestorSchema, BRANCH_POINTS_MAX, BranchPointSchema } from './copy-sources.js'
 import { InternalNameSchema } from './internal-name-schema.js'
 import { KeyRecordSchema } from './key-record.js'
 import { RepairProgressSchema, ReplicaMoveSchema } from './placement-records.js'
@@ -33,17 +34,6 @@ export const ReplicaAssignmentSchema = Type.Object(
   closed,
 )
 export type ReplicaAssignment = Static<typeof ReplicaAssignmentSchema>
-
-const AncestorSchema = Type.Object(
-  {
-    database: Type.String({ maxLength: 256 }),
-    /** The earliest of its generations that was copied. It tells the lives of a name apart. */
-    generation: Type.Integer({ minimum: 1 }),
-    /** Only a part of the data has come from it, so its erasure does not take the copy. */
-    partly: Type.Optional(Type.Literal(true)),
-  },
-  closed,
-)
 
 /** What a creation decides for one name and generation: a cluster of its own, never two. */
 export const DecreeSchema = Type.Object(
@@ -82,7 +72,11 @@ export const DecreeSchema = Type.Object(
     /** Level 5. The stamp of the seed's schema, and the template of the database that it copies or replaces. */
     stamp: Type.Optional(StampSchema),
     template: Type.Optional(Type.String({ maxLength: 256 })),
-    /** Level 5. Of a branch: the generation and the data version that its source had. */
+    /** Level 6. A generation that the template had, which shows its life. */
+    templateGeneration: Type.Optional(Type.Integer({ minimum: 1 })),
+    /** Level 6, of a copy. The states in which its present data has left other databases, the most distant first. */
+    branchPoints: Type.Optional(Type.Array(BranchPointSchema, { maxItems: BRANCH_POINTS_MAX })),
+    /** Of a branch that was made at level 5: the generation and the data version that its source had. */
     branchPoint: Type.Optional(
       Type.Object({ generation: Type.Integer({ minimum: 1 }), dataVersion: Type.Integer() }, closed),
     ),

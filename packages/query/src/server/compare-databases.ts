@@ -1,6 +1,6 @@
 import { behind, compareSchemas, DEFINITIONS, type Definition } from '@dbcluster/admin'
 import { Deadline } from '@dbcluster/base'
-import { hasOriginalChanged } from '@dbcluster/jobs'
+import { checkOriginal } from '@dbcluster/jobs'
 import type { DiffOperation, Operation, OperationResults, RowsResult, SchemaDiff } from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
 import type { QueryNode } from './components.js'
@@ -23,8 +23,8 @@ export const schemaDiff = async (
     )
   const [before, after] = await Promise.all([definitionsOf(from), definitionsOf(database)])
   const timeoutMs = context.deadline.leftMs()
-  const changed = await hasOriginalChanged(node, context, { branch: database, original: from, timeoutMs })
-  return { changes: compareSchemas(before, after), ...(changed !== undefined && { original_changed: changed }) }
+  const original = await checkOriginal(node, context, { branch: database, original: from, timeoutMs })
+  return { changes: compareSchemas(before, after), ...original }
 }
 
 /** The operation `behind`. */

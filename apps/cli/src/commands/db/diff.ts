@@ -31,10 +31,14 @@ export const addDiffCommand = (db: Command, init: ProcessInit): void => {
 }
 
 const ORIGINAL_CHANGED = 'The original has changed since the branch was made. A promotion discards those writes.'
+const ORIGINAL_DELETED =
+  'The original was deleted, and another database has its name now. A promotion replaces the data of that other database.'
 
-/** Formats the schema changes, and warns if the original has changed. */
-export const describeDiff = (diff: SchemaDiff): string =>
-  diff.original_changed === true ? `${describeChanges(diff)}\n\n${ORIGINAL_CHANGED}` : describeChanges(diff)
+/** Formats the schema changes, and warns if the original has changed or was deleted. */
+export const describeDiff = (diff: SchemaDiff): string => {
+  const warning = diff.original_deleted ? ORIGINAL_DELETED : diff.original_changed && ORIGINAL_CHANGED
+  return warning ? `${describeChanges(diff)}\n\n${warning}` : describeChanges(diff)
+}
 
 /** Formats each schema change as a heading, followed by the lines of its diff. */
 const describeChanges = ({ changes }: SchemaDiff): string =>

@@ -27,7 +27,11 @@ export const SchemaDiff = ({ branch, from }: DiffProps): JSX.Element => {
   return (
     <>
       {diff.value?.originalChanged === true && (
-        <Notice tone="warning">{from} has changed since the branch was made.</Notice>
+        <Notice tone="warning">
+          {diff.value.originalDeleted
+            ? `The source of the branch was deleted. The present ${from} is another database.`
+            : `${from} has changed since the branch was made.`}
+        </Notice>
       )}
       <Loaded resource={diff}>
         {({ changes }) =>

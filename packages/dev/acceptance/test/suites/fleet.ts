@@ -106,6 +106,20 @@ export const describeFleet = (of: () => TestCluster, store: string): void =>
         await (await open('model')).execute('create index "By_Text" on NOTES( /* same */ text)')
         await expectGroups('behind [2_done]: tenant-b')
       })
+
+      test("has a sign-up from a customer's database, and never compares it with a later customer of that name", async () => {
+        await signUp('agency', 'tenant-b')
+        await signUp('client', 'agency')
+        await expectGroups(...['agency', 'client', 'tenant-b'].map((name) => `behind [2_done]: ${name}`))
+        expect((await client.databases.behind({ match: ['client'] })).groups).toMatchObject([{ template: 'model' }])
+        expect((await client.network.overview()).problems).toMatchObject([
+          { summary: expect.stringMatching(/^3 databases/) },
+        ])
+        await client.databases.delete('agency')
+        await signUp('agency')
+        await expectGroups('behind [2_done]: tenant-b', 'unknown [null]: client')
+        for (const name of ['agency', 'client']) await client.databases.delete(name)
+      })
     })
 
     test('an erasure with copies takes branches and restored copies, and spares what belongs to others', async () => {
@@ -139,12 +153,18 @@ export const describeFleet = (of: () => TestCluster, store: string): void =>
     test('an erasure with copies names them first, and spares the copies of an earlier customer and of an independent copy', async () => {
       await signUp('shop')
       await client.backups.create('shop')
+      const at = new Date()
       await client.databases.delete('shop')
       await client.backups.restore('shop', { as: 'alice', wake: false })
-      await signUp('shop')
+      await signUp('shop', 'tenant-a')
+      await client.backups.restore('shop', { as: 'again', at, wake: false })
+      expect((await client.databases.behind({ match: ['again'] })).templates).toEqual(['model'])
+      await client.databases.erase('again')
       for (const copy of ['own', 'sold']) await (await open('shop')).branch(copy, { wake: false })
       await (await open('sold')).branch('of-sold', { wake: false })
       await cluster.ask(0, { op: 'changeSettings', database: 'sold', labels: { branch_of: null } })
+      expect(await client.databases.list({ labels: { restored_from: 'shop' } })).toEqual([])
+      expect(await (await open('alice')).diff('shop')).toMatchObject({ originalDeleted: true })
       const left = ['alice', 'of-sold', 'sold']
       const outcome = { erasedCopies: ['own'], copies: left.map((database) => ({ database, deleted: false })) }
       expect(await client.databases.previewErasure('shop')).toMatchObject(outcome)

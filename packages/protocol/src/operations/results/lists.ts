@@ -30,7 +30,7 @@ export interface ListFilters {
   readonly copies?: boolean
   /** A part of the name. */
   readonly search?: Filter
-  /** Labels that the database has, with these values. @maxProperties LIMITS.labels @level 3 @http label @option labels @form labels */
+  /** Labels that the database has, with these values. `branch_of` and `restored_from` leave out the copies of an earlier database of that name. @maxProperties LIMITS.labels @level 3 @http label @option labels @form labels */
   readonly labels?: Readonly<Record<string, ShortText>>
   /** @level 3 */
   readonly status?: (typeof LISTED_STATUSES)[number]

@@ -19,7 +19,9 @@ export interface Caller {
     | 'signUp'
     | 'stamp'
     | 'template'
+    | 'templateGeneration'
     | 'branchPoint'
+    | 'branchPoints'
     | 'owners'
     | 'ancestors'
   > & {

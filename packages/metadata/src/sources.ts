@@ -1,0 +1,55 @@
+/*
+ * The databases that a record refers to. A name can pass to another customer, so each reference also has a generation, which shows the life.
+ */
+import { type DatabaseRecord, type Decree, lifeOf } from '@dbcluster/protocol'
+import { COPY_OF } from './erasure.js'
+import { templateOf } from './schema-stamp.js'
+import { settingValuesOf } from './settings.js'
+
+/** The state in which the data of a copy has left another database. */
+export type BranchPoint = NonNullable<Decree['branchPoints']>[number]
+
+/** One of the templates of a database. */
+export interface Template {
+  readonly database: string
+  /** Undefined if it was deleted. */
+  readonly record: DatabaseRecord | undefined
+}
+
+/** Templates beyond this many steps are not compared. */
+const TEMPLATES_MAX = 8
+
+/** The branch points of a copy, the most distant first. A branch of level 5 has only that in its own source. */
+export const branchPointsOf = (record: DatabaseRecord | undefined): readonly BranchPoint[] => {
+  const { branchPoints, branchPoint } = record?.decree ?? {}
+  if (branchPoints !== undefined) return branchPoints
+  const source = record && settingValuesOf(record)?.[COPY_OF]
+  return branchPoint === undefined || source === undefined ? [] : [{ database: String(source), ...branchPoint }]
+}
+
+/** Whether `copy` is known to stem from an earlier database of the name that `present` has now. */
+export const stemsFromEarlier = (copy: DatabaseRecord, present: DatabaseRecord): boolean => {
+  const name = present.name.slice(present.name.indexOf('_') + 1)
+  return branchPointsOf(copy).some(({ database, generation }) => database === name && generation < lifeOf(present))
+}
+
+/**
+ * The template of a database, then the template of that one, and so on. A template that was deleted and built again still counts.
+ * A later sign-up under its name does not, because that belongs to another customer.
+ * @param find finds a living database of the same app
+ */
+export const templatesOf = (
+  first: DatabaseRecord,
+  find: (database: string) => DatabaseRecord | undefined,
+): readonly Template[] => {
+  const templates: Template[] = []
+  for (let at: DatabaseRecord | undefined = first; at !== undefined && templates.length < TEMPLATES_MAX; ) {
+    const database = templateOf(at)
+    if (database === undefined || templates.some((one) => one.database === database)) break
+    const found = find(database)
+    const isLater: boolean = found !== undefined && lifeOf(found) > (at.decree.templateGeneration ?? lifeOf(found))
+    at = found && isLater && templateOf(found) !== undefined ? undefined : found
+    templates.push({ database, record: at })
+  }
+  return templates
+}
