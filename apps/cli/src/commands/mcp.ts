@@ -6,7 +6,7 @@ import type { McpConfig } from '../mcp/tools.js'
 import { APP_KEY, gatewayOption, integerOption } from '../terminal/options.js'
 import { durationOption } from '../terminal/time-options.js'
 
-interface McpOptions extends Pick<McpConfig, 'mode' | 'maxRows'> {
+interface McpOptions extends Pick<McpConfig, 'mode' | 'maxRows' | 'maxBranches'> {
   readonly url?: string
   readonly expires: number
 }
@@ -29,6 +29,7 @@ export const addMcpCommand = (program: Command, { credential }: ProcessInit): vo
         .argParser(durationOption)
         .default(durationOption('1d'), '1d'),
     )
+    .option('--max-branches <count>', 'in the mode branch: the most branches of this key', integerOption(1, 10_000), 50)
     .option('--max-rows <count>', 'the most rows in a result', integerOption(1, 1_000), 100)
     .addHelpText('after', HELP)
     .action(async ({ url, expires, ...options }: McpOptions) => {

@@ -31,7 +31,7 @@ export const toResult = ({ data, branch }: Outcome, maxRows: number): CallToolRe
   return asText({
     branch: branch && {
       ...branch,
-      next_step: `A person reviews it with \`dbcluster db diff ${branch.name}\`, and applies it with \`dbcluster db promote ${branch.name} ${branch.original}\` before it expires.`,
+      next_step: `Give ${branch.name} as database in your next calls. A person reviews it with \`dbcluster db diff ${branch.name}\`, and applies it with \`dbcluster db promote ${branch.name} ${branch.original}\` before it expires.`,
     },
     truncated: cuts.length === 0 ? undefined : `Shortened: ${cuts.join('; ')}. ${FOR_MORE}`,
     notice: NOTICE,

@@ -11,6 +11,8 @@ export interface McpConfig {
   readonly maxRows: number
   /** How long a branch of the mode `branch` lives. */
   readonly branchLifeMs: number
+  /** The most branches that the credential may have at once, in all processes. */
+  readonly maxBranches: number
 }
 
 const SQL =
@@ -18,18 +20,19 @@ const SQL =
 const WRITE = { name: 'write', fields: ['database', 'queries', 'foreign_keys', 'idempotency_key'] }
 
 /** The tools of a mode. No other tool can be called. */
-export const createTools = ({ mode, maxRows, branchLifeMs }: McpConfig): readonly Tool[] => {
-  const branches = new WorkBranches(branchLifeMs)
-  const reading = readingTools(branches, maxRows)
-  return mode === 'read' ? reading : [...reading, ...(mode === 'branch' ? branchTools(branches) : fullTools())]
+export const createTools = (config: McpConfig, credential: string): readonly Tool[] => {
+  const { mode, maxRows, branchLifeMs: lifeMs, maxBranches: countMax } = config
+  if (mode !== 'branch') return [...readingTools(maxRows), ...(mode === 'full' ? fullTools() : [])]
+  const branches = new WorkBranches({ credential, lifeMs, countMax })
+  return [...readingTools(maxRows, branches), ...branchTools(branches)]
 }
 
-const readingTools = (branches: WorkBranches, maxRows: number): readonly Tool[] => {
+const readingTools = (maxRows: number, branches?: WorkBranches): readonly Tool[] => {
   const page = async (call: Call, operation: OperationOf<'list' | 'history'>): Promise<Outcome> => ({
     data: await call.ask<'list' | 'history'>({ ...operation, limit: Math.min(operation.limit ?? maxRows, maxRows) }),
   })
   const read = async (call: Call, operation: OperationOf<'schema' | 'query'>): Promise<Outcome> => {
-    const branch = await branches.find(call, operation.database)
+    const branch = await branches?.find(call, operation.database)
     return { branch, data: await peek(call, { ...operation, database: branch?.name ?? operation.database }) }
   }
   return [
@@ -54,9 +57,9 @@ const readingTools = (branches: WorkBranches, maxRows: number): readonly Tool[] 
       fields: ['database', 'from'],
       defaults: ({ database }) => ({ from: database }),
       advice:
-        'Without from, it compares a branch with its original. original_changed says whether a promotion would discard writes. Rows are not compared.',
+        'Without from, it compares a branch with its original. original_changed says whether a promotion would discard writes. With original_deleted, the name belongs to another database now: do not promote. Rows are not compared.',
       run: async (call, operation) => {
-        const branch = await branches.find(call, operation.database)
+        const branch = await branches?.find(call, operation.database)
         const database = branch?.name ?? operation.database
         const from = operation.from === operation.database ? await originalOf(call, database) : operation.from
         return { branch, data: await call.ask<'diff'>({ op: 'diff', database, from }) }
@@ -68,7 +71,7 @@ const readingTools = (branches: WorkBranches, maxRows: number): readonly Tool[] 
 const branchTools = (branches: WorkBranches): readonly Tool[] => [
   defineTool('transaction', {
     ...WRITE,
-    advice: `They run on a branch, which the first write makes and later reads see. The original changes only when a person promotes the branch. ${SQL}`,
+    advice: `They run on a branch, which the first write makes. In all later calls, give the name of that branch as database. The original changes only when a person promotes the branch. ${SQL}`,
     isHarmless: true,
     run: async (call, operation) => {
       const branch = await branches.forWrite(call, operation.database)
@@ -80,7 +83,7 @@ const branchTools = (branches: WorkBranches): readonly Tool[] => [
     fields: ['database', 'at', 'before'],
     defaults: ({ database }) => ({ as: database }),
     advice:
-      'Use it to start over from the original, or from its past (scope admin). Later reads and writes of the database go to the new branch.',
+      'Use it to start over from the original, or from its past (scope admin). In all later calls, give the name of the new branch as database.',
     isHarmless: true,
     run: async (call, { database, atMs, before }) => {
       const moment = { ...(atMs !== undefined && { atMs }), ...(before !== undefined && { before }) }

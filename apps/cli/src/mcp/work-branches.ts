@@ -1,11 +1,11 @@
-import { randomBytes } from 'node:crypto'
+import { createHmac, randomBytes } from 'node:crypto'
 import type { OperationOf } from '@dbcluster/client'
-import { DbClusterError, timeLimitMs, toDbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, type SettingsResult, timeLimitMs, toDbClusterError } from '@dbcluster/protocol'
 import type { Call } from './call.js'
 
-/** Each branch is a full copy, so an agent in a loop could fill the disks. A further one is refused. */
-const BRANCHES_MAX = 20
 const NAME_MAX_CHARS = 64
+/** A random part, its signature, and the start of the original's name. That comes last, so that a pattern such as `shop-*` selects no branch. */
+const NAME = /^agent-([0-9a-f]{8})[0-9a-f]{8}-(.+)$/
 
 type Moment = Pick<OperationOf<'branch'>, 'atMs' | 'before'>
 
@@ -15,28 +15,39 @@ export interface WorkBranch {
   readonly original: string
 }
 
+interface WorkBranchesInit {
+  /** Signs the names. */
+  readonly credential: string
+  readonly lifeMs: number
+  /** Each branch is a full copy, so an agent in a loop could fill the disks. A further one is refused. */
+  readonly countMax: number
+}
+
 /**
- * The branches of the mode `branch`. Only this class chooses their names, and it trusts no name or label to show that a database is one of
- * them. So no argument of an agent leads a write to a database that existed before.
+ * The branches of the mode `branch`. A branch is identified by its name, which works in any process with the same credential.
+ * Only this class chooses and signs such names. So no argument of an agent leads a write to a database that somebody else has made.
  */
 export class WorkBranches {
-  readonly #lifeMs: number
-  /** By their own names. The newest of each original is also there by the name of that. */
-  readonly #known = new Map<string, WorkBranch>()
+  readonly #init: WorkBranchesInit
+  /** By the name of its original, the branch that this process has made last. An agent may go on with that name. */
+  readonly #latest = new Map<string, string>()
   #turn: Promise<unknown> = Promise.resolve()
 
-  constructor(lifeMs: number) {
-    this.#lifeMs = lifeMs
+  constructor(init: WorkBranchesInit) {
+    this.#init = init
   }
 
-  /** The branch that a name stands for, if any. @throws DbClusterError `DATABASE_NOT_FOUND`, once, if it has ended */
+  /**
+   * The branch that a name stands for, if any.
+   * @throws DbClusterError `DATABASE_NOT_FOUND` if the branch or its original has ended. For the name of the original, it does so once
+   */
   async find(call: Call, database: string): Promise<WorkBranch | undefined> {
-    const branch = this.#known.get(database)
-    if (branch === undefined || (await this.#lives(call, branch))) return branch
-    for (const [name, other] of this.#known) if (other === branch) this.#known.delete(name)
-    throw new DbClusterError('DATABASE_NOT_FOUND', `the branch ${branch.name} has reached its expiry, or was deleted`, {
-      hint: `read ${branch.original} again: it has your earlier writes only if a person has promoted them. The next write makes a new branch`,
-    })
+    const name = this.#isOwn(database) ? database : this.#latest.get(database)
+    if (name === undefined) return undefined
+    const original = await this.#originalOf(call, name)
+    if (original !== undefined && (await hasOriginal(call, { name, original }))) return { name, original }
+    if (this.#latest.get(database) === name) this.#latest.delete(database)
+    throw original === undefined ? branchEnded(name) : originalEnded({ name, original })
   }
 
   /** The branch for a write. Concurrent first writes get the same one. */
@@ -46,7 +57,10 @@ export class WorkBranches {
 
   /** Gives the original a new branch. Its earlier one stays until it expires. */
   restart(call: Call, database: string, moment: Moment): Promise<WorkBranch> {
-    return this.#inTurn(() => this.#make(call, this.#known.get(database)?.original ?? database, moment))
+    return this.#inTurn(async () => {
+      const earlier = this.#isOwn(database) ? await this.find(call, database) : undefined
+      return this.#make(call, earlier?.original ?? database, moment)
+    })
   }
 
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
@@ -57,33 +71,65 @@ export class WorkBranches {
 
   async #make(call: Call, original: string, moment: Moment): Promise<WorkBranch> {
     await this.#checkRoom(call)
-    // The original's name comes last, so that a pattern for customers, such as `shop-*`, does not select the branch.
-    const name = `agent-${randomBytes(6).toString('hex')}-${original}`.slice(0, NAME_MAX_CHARS)
-    await call.job({ ...moment, op: 'branch', database: original, as: name, expiresAtMs: Date.now() + this.#lifeMs })
-    const branch = { name, original }
-    this.#known.set(name, branch).set(original, branch)
-    return branch
+    const name = this.#nameOf(randomBytes(4).toString('hex'), original)
+    const expiresAtMs = Date.now() + this.#init.lifeMs
+    await call.job({ ...moment, op: 'branch', database: original, as: name, expiresAtMs })
+    this.#latest.set(original, name)
+    return { name, original }
+  }
+
+  #nameOf(random: string, original: string): string {
+    const nameWith = (signature: string): string => `agent-${random}${signature}-${original}`.slice(0, NAME_MAX_CHARS)
+    const blank = nameWith('0'.repeat(8))
+    return nameWith(createHmac('sha256', this.#init.credential).update(blank).digest('hex').slice(0, 8))
+  }
+
+  /** Whether a process with this credential has chosen the name, and for this original if one is given. */
+  #isOwn(name: string, original?: string): boolean {
+    const [, random, start = ''] = NAME.exec(name) ?? []
+    return random !== undefined && this.#nameOf(random, original ?? start) === name
   }
 
   async #checkRoom(call: Call): Promise<void> {
-    const branches = [...this.#known].filter(([key, { name }]) => key === name)
-    if (branches.length < BRANCHES_MAX) return
-    // The entry of the original stays, so that `find` still reports the end of its branch.
-    for (const [name, branch] of branches) if (!(await this.#lives(call, branch))) return void this.#known.delete(name)
-    throw new DbClusterError('QUOTA_EXCEEDED', `this server has ${BRANCHES_MAX} branches, which is its limit`, {
-      hint: 'ask a person to review them, and to delete some with `dbcluster db delete NAME`',
+    const { countMax } = this.#init
+    const { databases } = await call.ask<'list'>({ op: 'list', prefix: 'agent-' })
+    if (databases.filter((name) => this.#isOwn(name)).length < countMax) return
+    throw new DbClusterError('QUOTA_EXCEEDED', `this key has reached its limit of branches, which is ${countMax}`, {
+      hint: 'to continue in a branch, give its name as database. Or ask a person to delete some with `dbcluster db delete NAME`, or to raise --max-branches',
     })
   }
 
-  /** A write to an ended branch would create an empty database. So a branch counts as ended while a write could outlast it. */
-  async #lives(call: Call, { name, original }: WorkBranch): Promise<boolean> {
-    try {
-      const { labels, expires_at } = await call.ask<'settings'>({ op: 'settings', database: name })
-      const marginMs = Math.min(timeLimitMs('transaction'), this.#lifeMs / 10)
-      return labels.branch_of === original && (!expires_at || Date.parse(expires_at) > Date.now() + marginMs)
-    } catch (error) {
-      if (toDbClusterError(error).code === 'DATABASE_NOT_FOUND') return false
-      throw error
-    }
+  /**
+   * Undefined if the branch has ended. A write to an ended branch would create an empty database, so a branch counts as ended while a write
+   * could outlast it.
+   */
+  async #originalOf(call: Call, name: string): Promise<string | undefined> {
+    const { labels, expires_at } = (await settingsOf(call, name)) ?? {}
+    const marginMs = Math.min(timeLimitMs('transaction'), this.#init.lifeMs / 10)
+    if (expires_at && Date.parse(expires_at) <= Date.now() + marginMs) return undefined
+    return labels?.branch_of !== undefined && this.#isOwn(name, labels.branch_of) ? labels.branch_of : undefined
   }
 }
+
+/** Whether the original still lives. If another database has taken its name, the label no longer selects the branch. */
+const hasOriginal = async (call: Call, { name, original }: WorkBranch): Promise<boolean> => {
+  if ((await settingsOf(call, original)) === undefined) return false
+  const { databases } = await call.ask<'list'>({ op: 'list', prefix: name, labels: { branch_of: original } })
+  return databases.includes(name)
+}
+
+const settingsOf = (call: Call, database: string): Promise<SettingsResult | undefined> =>
+  call.ask<'settings'>({ op: 'settings', database }).catch((error: unknown) => {
+    if (toDbClusterError(error).code === 'DATABASE_NOT_FOUND') return undefined
+    throw error
+  })
+
+const branchEnded = (name: string): DbClusterError =>
+  new DbClusterError('DATABASE_NOT_FOUND', `the branch ${name} has reached its expiry, or was deleted`, {
+    hint: 'read its original again: it has your earlier writes only if a person has promoted them. A write to the original makes a new branch',
+  })
+
+const originalEnded = ({ name, original }: WorkBranch): DbClusterError =>
+  new DbClusterError('DATABASE_NOT_FOUND', `${original}, the original of the branch ${name}, was deleted`, {
+    hint: `do not have that branch promoted. If there is a database ${original} now, it may belong to another customer: ask a person before you go on`,
+  })

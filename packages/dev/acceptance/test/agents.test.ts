@@ -44,7 +44,13 @@ const connect = async (...args: string[]) => {
     expect(error).toBeUndefined()
     return untrusted_data
   }
-  return { call, data, tools: (await client.listTools()).tools }
+  return { call, data, close: () => client.close(), tools: (await client.listTools()).tools }
+}
+
+/** Calls a tool in a process of its own, as LangChain's adapter does. */
+const callAlone = async (name: string, input: Record<string, unknown>, ...args: string[]) => {
+  const { call, close } = await connect('--mode', 'branch', ...args)
+  return call(name, input).finally(close)
 }
 
 beforeAll(async () => {
@@ -164,6 +170,51 @@ test('a write after the end of its branch fails, and creates nothing', async () 
   )
   expect((await brancher.data('list', {})).databases).not.toContain(branch.name)
   expect((await brancher.data('query', { database, sql: ALL })).rows).toHaveLength(4)
+})
+
+test('a branch works in any process, and its limit counts the branches of all', async () => {
+  const { branch } = await callAlone('write', { database, queries: ['INSERT INTO rows VALUES (5)'] })
+  const second = await callAlone('write', { database: branch.name, queries: ['INSERT INTO rows VALUES (6)'] })
+  expect(second.branch).toEqual(branch)
+  const read = await callAlone('query', { database: branch.name, sql: ALL })
+  expect([read.branch, read.untrusted_data.rows.flat()]).toEqual([branch, [1, 2, 3, 4, 5, 6]])
+  expect((await callAlone('branch', { database }, '--max-branches', '2')).error.code).toBe('QUOTA_EXCEEDED')
+  expect(await rowsAt(cluster, 0, database)).toEqual([1, 2, 3, 4])
+})
+
+test('a branch that only looks like one of the agent gets no write, and its own branch knows of a change of the first original', async () => {
+  const other = `agent-${'0'.repeat(16)}-${database}`
+  const shop = await cluster.httpClient().database(database)
+  await shop.branch(other, { expiresAt: new Date(Date.now() + 3_600_000), wake: false })
+  const { branch } = await brancher.call('write', { database: other, queries: ['DELETE FROM rows'] })
+  expect([branch.original, await rowsAt(cluster, 0, other)]).toEqual([other, [1, 2, 3, 4]])
+  const compare = () => brancher.data('compare', { database: branch.name, from: database })
+  expect(await compare()).toMatchObject({ original_changed: false })
+  await shop.execute('UPDATE rows SET n = n')
+  expect(await compare()).toMatchObject({ original_changed: true })
+})
+
+test("after another customer has taken a deleted name, nobody takes the earlier customer's branch for one of it", async () => {
+  const client = cluster.httpClient()
+  await client.databases.create('acme', { from: database, wake: false })
+  const { branch } = await brancher.call('write', { database: 'acme', queries: ['INSERT INTO rows VALUES (77)'] })
+  const branches = () => client.databases.list({ labels: { branch_of: 'acme' } })
+  await client.databases.delete('acme')
+  expect(await branches()).toEqual([branch.name])
+  await client.databases.create('acme', { from: database, wake: false })
+  expect(await branches()).toEqual([])
+
+  for (const name of ['acme', branch.name])
+    expect((await brancher.call('query', { database: name, sql: ALL })).error.message).toContain('was deleted')
+  expect((await brancher.call('branch', { database: branch.name })).error.message).toContain('was deleted')
+  const read = await brancher.call('query', { database: 'acme', sql: ALL })
+  expect([read.branch, read.untrusted_data.rows.flat()]).toEqual([undefined, [1, 2, 3, 4]])
+
+  const place = { directory: cluster.directory, variables: variables() }
+  const { stdout, stderr } = await runCommand(place, ['db', 'promote', branch.name, 'acme', '--json'], 'acme\n')
+  expect(stdout).toContain('The original was deleted, and another database has its name now')
+  expect(stdout).not.toContain('originalChanged')
+  expect(stderr).toContain('an earlier database named acme')
 })
 
 test('in the mode full, an agent branches, promotes, writes, and undoes the write', async () => {
