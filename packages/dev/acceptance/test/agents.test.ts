@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { createClient } from '@dbcluster/client'
 import { appProgram, eventually, ofAnySize, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { Client } from '@modelcontextprotocol/client'
@@ -21,6 +22,7 @@ const database = 'shop'
 const ALL = 'SELECT n FROM rows'
 const NUMBERS = 'WITH RECURSIVE c(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM c)'
 const variables = () => ({ DBCLUSTER_URL: cluster.nodes[0]?.url ?? '', DBCLUSTER_API_KEY: cluster.key })
+const sdk = () => createClient({ url: variables().DBCLUSTER_URL, apiKey: cluster.key })
 
 type Agent = Awaited<ReturnType<typeof connect>>
 const connect = async (...args: string[]) => {
@@ -184,7 +186,8 @@ test('a branch works in any process, and its limit counts the branches of all', 
 
 test('a branch that only looks like one of the agent gets no write, and its own branch knows of a change of the first original', async () => {
   const other = `agent-${'0'.repeat(16)}-${database}`
-  const shop = await cluster.httpClient().database(database)
+  await using client = sdk()
+  const shop = await client.database(database)
   await shop.branch(other, { expiresAt: new Date(Date.now() + 3_600_000), wake: false })
   const { branch } = await brancher.call('write', { database: other, queries: ['DELETE FROM rows'] })
   expect([branch.original, await rowsAt(cluster, 0, other)]).toEqual([other, [1, 2, 3, 4]])
@@ -195,7 +198,7 @@ test('a branch that only looks like one of the agent gets no write, and its own 
 })
 
 test("after another customer has taken a deleted name, nobody takes the earlier customer's branch for one of it", async () => {
-  const client = cluster.httpClient()
+  await using client = sdk()
   await client.databases.create('acme', { from: database, wake: false })
   const { branch } = await brancher.call('write', { database: 'acme', queries: ['INSERT INTO rows VALUES (77)'] })
   const branches = () => client.databases.list({ labels: { branch_of: 'acme' } })

@@ -92,7 +92,7 @@ describe("Turso's shell", () => {
 
   test('gets no dump with a narrow token, of another database, or without a name', async () => {
     const { token } = await cluster.ask(0, { op: 'createToken', database: 'main', rowsOnly: true })
-    expect(await dump('/dump', token)).toEqual([403, expect.stringContaining('FORBIDDEN')])
+    expect(await dump('/dump', token)).toEqual([403, expect.stringContaining('only reads and writes rows')])
     expect(await dump('/db/other/dump')).toEqual([403, expect.stringContaining('other')])
     expect(await dump('/db/other/dump', cluster.key)).toEqual([404, expect.stringContaining('other')])
     expect(await dump('/dump', cluster.key)).toEqual([400, expect.stringContaining('/db/NAME/')])
