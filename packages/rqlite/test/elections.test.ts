@@ -211,6 +211,17 @@ test.each([3, 9])('a node that is silent for %d periods makes few idle leaders r
   expect(network.databases.flat().filter(({ watched }) => !watched.rests)).toHaveLength(0)
 })
 
+test('databases rest through the silence of a node', async () => {
+  const { network, leader } = await settled(3, 12)
+  const polls = network.total('polls')
+  for (let step = 0; step < 80; step += 1) {
+    leader.node.isSilent = step < 40
+    await pass(0.1)
+    expect(network.databases.flat().filter(({ watched }) => !watched.rests)).toHaveLength(0)
+  }
+  expect(network.total('polls')).toBe(polls)
+})
+
 test('followers that restart together cause no elections while their leaders wait for turns', async () => {
   const { network, leader } = await settled(3, 150)
   await pass(25, 50)

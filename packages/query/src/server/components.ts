@@ -8,6 +8,7 @@ import type { Dialect } from '@dbcluster/sql'
 import type { LiveQueries } from '../live/live-queries.js'
 import type { Router } from '../routing/router.js'
 import type { PageLogs, SyncInit } from '../sync/page-logs.js'
+import type { Lag } from './lag.js'
 
 /** Everything that the query path works with. */
 export interface NodeComponents extends AdminComponents {
@@ -29,6 +30,7 @@ export interface QueryNode extends NodeComponents {
   readonly dialect: Dialect
   readonly operations: Operations
   readonly router: Router
+  readonly lag: Lag
   readonly jobs: JobRunner
   readonly creations: CreationQueue
   readonly live: LiveQueries

@@ -42,6 +42,8 @@ export const handleData = async (node: QueryNode, context: RequestContext, given
   const known = node.coordinator.database(internalName(principal.app, given.database))
   const short = given.op === 'query' && known !== undefined ? readHere(node, context, given, known) : undefined
   if (short !== undefined) return short
+  // Work that has begun goes on.
+  if (context.hops === 0 && !continuesTransaction(given)) node.lag.check()
   const operation = settingsOf(known).integerArguments ? withIntegerArguments(given) : given
   const checks = checksFor(node, known, principal)
   let checked: CheckedOperation
@@ -76,6 +78,9 @@ export const handleData = async (node: QueryNode, context: RequestContext, given
   return { result, meta: wokeMs === 0 ? meta : { ...meta, wokeMs } }
 }
 
+const continuesTransaction = (operation: DataOperation): boolean =>
+  operation.op === 'interact' && operation.transaction !== undefined
+
 type Checks = Pick<QueryNode, 'planner' | 'limits'>
 
 const checksFor = (node: Checks, record: DatabaseRecord | undefined, { narrow }: Principal): Checks => {
@@ -107,8 +112,7 @@ const create = async (node: QueryNode, context: RequestContext, operation: DataO
   if (context.hops > 0) throw notKnownYet(name)
   if (isPeek(operation)) throw notFound(database, 'a peek creates none; list shows what is there')
   if (OPERATIONS[operation.op].creates !== true) throw notFound(database)
-  const continuesTransaction = operation.op === 'interact' && operation.transaction !== undefined
-  if (continuesTransaction && node.coordinator.record(name)?.deleted === true) throw deletedUnder(database)
+  if (continuesTransaction(operation) && node.coordinator.record(name)?.deleted === true) throw deletedUnder(database)
   return (await ensureDatabase(node, context, database)).record
 }
 

@@ -45,6 +45,7 @@ import { failureOf } from './failure.js'
 import { type GrantedLease, type LeaseRequest, ProcessLeases } from './grant-lease.js'
 import { handleData } from './handle-data.js'
 import { handle } from './handlers.js'
+import { Lag } from './lag.js'
 import { createLeaseService, type LeaseService } from './lease-service.js'
 import { logAnswer } from './log-answer.js'
 import { withPlainErrors } from './narrow-tokens.js'
@@ -104,6 +105,7 @@ export class QueryService {
       dialect,
       operations: new Operations(components, databases, dialect),
       router: new Router(components, databases),
+      lag: new Lag(),
       jobs: new JobRunner({ ...components, peerId: network.peerId, quietMs: () => gates.quietMs() }),
       creations: new CreationQueue(),
       live: this.live,

@@ -174,6 +174,7 @@ export class Elections {
   }
 
   #tick(): void {
+    this.#peers.tick()
     const nowMs = this.#node.nowMs()
     for (const [key, entry] of this.#entries)
       if (!entry.replica.rests || this.#turns.isWaiting(entry) || nowMs - entry.decidedAtMs >= RESTING_TICK_MS)

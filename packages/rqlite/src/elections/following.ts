@@ -22,6 +22,8 @@ export class Following {
   #heirSinceMs: number | undefined
   #seeks = false
   #rests = false
+  /** The report with which it began to rest, until it has other news than the silence of its leader's node. */
+  #resting: RaftReport | undefined
   #couldWinSinceMs: number | undefined
 
   constructor(nowMs: number) {
@@ -32,7 +34,9 @@ export class Following {
     const { nowMs, view, times } = at
     // A follower that rests decides only after news.
     if (this.#rests) this.#trustedAtMs = nowMs
+    const resting = this.#resting
     this.#rests = false
+    this.#resting = undefined
     const [leader] = at.others
       .filter(({ report }) => report.role === 'leader' && report.term >= view.term)
       .sort((a, b) => b.report.term - a.report.term)
@@ -41,7 +45,11 @@ export class Following {
     const isSilent = leader?.contact === 'silent'
     if (!this.#seeks) {
       const mayWait = isSilent || nowMs - this.#trustedAtMs < 2 * times.silenceMs
-      if (leader?.report.index !== undefined && mayWait && !isMissed(at)) return { report }
+      if (leader?.report.index !== undefined && mayWait && !isMissed(at)) {
+        // After each stall of a node, all its databases would otherwise have to come to rest again.
+        this.#resting = isSilent && resting?.index === leader.report.index ? resting : undefined
+        return this.#resting === undefined ? { report } : { report: this.#resting, rests: true }
+      }
       if (leader === undefined && !this.#hasResigned(at) && nowMs - this.#trustedAtMs < times.periodMs)
         return { report, action: view.leaderId === undefined ? pollAfter(at, times.periodMs / 2) : undefined }
       this.#doubtSinceMs ??= nowMs
@@ -75,6 +83,7 @@ export class Following {
     if (view.appliedIndex < index) return { report, action: refreshAfter(at, times.periodMs / 2) }
     report.index = index
     this.#rests = true
+    this.#resting = report
     return { report, rests: true }
   }
 

@@ -110,7 +110,10 @@ export class Leading {
     const isSound = finding === 'sound' || finding === 'unknown'
     const isProven = !isSound && count >= PROBES[finding]
     if (isProven && finding !== 'cut') return { report: { role: 'down', term: view.term }, action: probe }
-    const running = heardOf(at).filter(({ report }) => report.role !== 'down' && !report.isLost)
+    // A leader that nobody needs waits until the silent nodes are gone. If its own node has stalled, all leaders would probe.
+    const isIdle = nowMs - this.#neededAtMs >= times.silenceMs && nowMs - at.usedAtMs >= times.silenceMs
+    const present = isIdle ? at.others.filter(({ contact }) => contact !== 'gone') : heardOf(at)
+    const running = present.filter(({ report }) => report.role !== 'down' && !report.isLost)
     const isStalled = nowMs - stalledSinceMs >= times.periodMs && at.voters.length > 1
     if (!isStalled && isMajorityWith(at, running)) {
       if (!isSound) this.onProbed('sound', nowMs)

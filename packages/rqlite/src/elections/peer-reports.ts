@@ -5,10 +5,13 @@ import type { Contact, Other, Times } from './situation.js'
 
 const HEARTBEATS_PER_SILENCE = 4
 const GONE_AFTER_SILENCES = 3
+/** A silence also lasts this many of the node's ticks. On a busy node they come late, and so do the packets that it reads. */
+const LEAST_TICKS = 4
 
 interface Peer {
   contact: Contact
   heardAtMs: number
+  heardAtTick: number
   stoodAtMs: number
   leads: number
   /** Its reports by database, and their version. */
@@ -24,6 +27,7 @@ export class PeerReports {
   readonly #peers = new Map<string, Peer>()
   readonly #run = randomBytes(6).toString('hex')
   #versions = 0
+  #ticks = 0
 
   constructor(times: Times) {
     this.#times = times
@@ -62,7 +66,8 @@ export class PeerReports {
     const { theirs } = peer
     peer.leads = leads
     peer.ours.confirm(has)
-    if (version === peer.theirVersion) peer.heardAtMs = nowMs
+    const heard = { heardAtMs: nowMs, heardAtTick: this.#ticks }
+    if (version === peer.theirVersion) Object.assign(peer, heard)
     if (reports === undefined) return []
     const own = numberIn(peer.theirVersion, version)
     if (since !== undefined && !(numberIn(since, version) <= own && own <= numberIn(version, version))) {
@@ -72,7 +77,7 @@ export class PeerReports {
     }
     // The sender repeats its reports until it gets a confirmation, also if this node has nothing to report.
     if (peer.ours.size === 0 && version === peer.theirVersion) peer.sentAtMs = Number.NEGATIVE_INFINITY
-    Object.assign(peer, { heardAtMs: nowMs, theirVersion: version })
+    Object.assign(peer, heard, { theirVersion: version })
     const gone = since === undefined ? [...theirs.keys()].filter((key) => !Object.hasOwn(reports, key)) : ended
     const changed = gone.filter((key) => theirs.delete(key))
     for (const [key, report] of Object.entries(reports)) {
@@ -83,15 +88,20 @@ export class PeerReports {
     return changed
   }
 
+  tick(): void {
+    this.#ticks += 1
+  }
+
   /** Updates the contact to each node. @returns the databases of those where it has changed */
   checkContacts(connected: readonly string[], nowMs: number): readonly string[] {
     return [...this.#peers].flatMap(([peerId, peer]) => {
       const before = peer.contact
-      const silences = connected.includes(peerId) ? (nowMs - peer.heardAtMs) / this.#times.silenceMs : Infinity
+      const [ms, ticks] = [nowMs - peer.heardAtMs, this.#ticks - peer.heardAtTick]
+      const silences = connected.includes(peerId) ? Math.min(ms / this.#times.silenceMs, ticks / LEAST_TICKS) : Infinity
       if (silences >= GONE_AFTER_SILENCES) peer.contact = 'gone'
       else peer.contact = silences >= 1 ? 'silent' : 'heard'
       // Reports from before the connection broke must not count when it is back.
-      if (peer.contact === 'gone') peer.heardAtMs = Number.NEGATIVE_INFINITY
+      if (peer.contact === 'gone') peer.heardAtMs = peer.heardAtTick = Number.NEGATIVE_INFINITY
       if (!connected.includes(peerId) && peer.ours.size === 0) this.#peers.delete(peerId)
       return peer.contact === before ? [] : [...peer.theirs.keys()]
     })
@@ -115,8 +125,8 @@ export class PeerReports {
   #peer(peerId: string): Peer {
     const never = Number.NEGATIVE_INFINITY
     const peer = this.#peers.get(peerId) ?? {
-      ...{ contact: 'gone', heardAtMs: never, stoodAtMs: never, leads: 0, theirs: new Map(), theirVersion: '' },
-      ...{ ours: new SentReports(() => this.#nextVersion()), sentAtMs: never },
+      ...{ contact: 'gone', heardAtMs: never, heardAtTick: never, stoodAtMs: never, leads: 0 },
+      ...{ theirs: new Map(), theirVersion: '', ours: new SentReports(() => this.#nextVersion()), sentAtMs: never },
     }
     this.#peers.set(peerId, peer)
     return peer

@@ -1,4 +1,3 @@
-import type { Engine } from '../dialect/engine.js'
 import { toHex } from '../hex.js'
 import { asciiLower } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
@@ -39,7 +38,7 @@ const DIGITS = /iif\(length\(hex\)>=(\d+),hex,/g
 export const usesPool = (sql: string): boolean => sql.includes(`INSERT INTO ${DRAWN_TABLE} `)
 
 /** @throws DbClusterError `NONDETERMINISTIC_SQL` while a node of the network could not run a trigger that uses the pool */
-export const requirePool = ({ lacksPool }: Engine): void => {
+export const requirePool = ({ lacksPool }: { readonly lacksPool?: boolean }): void => {
   if (lacksPool === true)
     refuse(
       'a trigger can have random values only when all nodes run release 0.6.0 or newer',

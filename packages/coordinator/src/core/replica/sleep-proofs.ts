@@ -15,7 +15,7 @@ import { keyOf } from './replica.js'
 const MAX_READERS = 2_000
 /** The time limit of a proof. The leader may stop 1.5 s after the other replicas, and its node does not answer before that. */
 const ANSWER_WITHIN_MS = 2_500
-/** How often nodes that were silent are asked again. */
+/** Silent nodes are asked again after this time, and later after half the time that has passed. They may be silent because they are busy. */
 const ASK_AGAIN_MS = 100
 
 /** The answer has no proof if the database is awake, or too few nodes answer. */
@@ -86,7 +86,8 @@ export const prove = (pass: ReconcileContext): boolean => {
   const { lastIndex, lastTerm } = own
   const ask = { type: 'DATABASE_SLEEP_ASK', ...keyOf(replica), question: question.number, lastIndex, lastTerm } as const
   for (const { peerId } of silent) pass.send(peerId, ask)
-  pass.become({ question: { ...question, againMs: nowMs + ASK_AGAIN_MS } })
+  const waitedMs = ANSWER_WITHIN_MS - (first.deadlineMs - nowMs)
+  pass.become({ question: { ...question, againMs: nowMs + Math.max(ASK_AGAIN_MS, waitedMs / 2) } })
   return true
 }
 
