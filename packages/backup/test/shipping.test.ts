@@ -382,3 +382,17 @@ test('a database whose log cannot be read is still copied', async () => {
   expect(await restored()).toBe(content)
   expect(await net.node().failing(signal)).toMatchObject([{ reason: expect.stringContaining('an unknown page') }])
 })
+
+test('the log of an idle database is not read, and its next write is stored', async () => {
+  const { net } = await begin()
+  await net.tick()
+  let reads = 0
+  net.before = async (call) => {
+    if (call === 'read') reads += 1
+  }
+  await net.tick()
+  expect(reads).toBe(0)
+  const later = net.write()
+  await net.tick()
+  expect(await restored()).toEqual(later)
+})

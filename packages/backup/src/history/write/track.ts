@@ -4,7 +4,7 @@ import type { Subject } from '../../schedule/backup-plan.js'
 import { type ImageRules, isImageDue } from './image-plan.js'
 import type { Images } from './images.js'
 import { LeaderWatch } from './leader-watch.js'
-import type { LogTail, TailComponents } from './log-tail.js'
+import type { LogTail, Standing, TailComponents } from './log-tail.js'
 
 const SHIP_RETRY_MAX_MS = 30_000
 const IMAGE_RETRY_MAX_MS = 3_600_000
@@ -40,6 +40,8 @@ export class Track {
   #restChangedAtMs: number
   /** Present while the replica leads, and after it has led to the end of its run. */
   #leading: { readonly recovery: number } | undefined
+  /** How the replica stood when it was last shipped, if it was idle then. */
+  #idle: { readonly stamp: string; readonly standing: Standing } | undefined
   #imageWantedMs: number | undefined
   #isDone = false
 
@@ -122,12 +124,23 @@ export class Track {
   }
 
   async #shipRunning(signal: AbortSignal): Promise<boolean> {
-    const standing = await this.tail.ship({ signal })
+    const standing = await this.#shipNews(signal)
     if (standing === undefined || standing.isAsleep) return false
     this.#leading = standing.isLeader ? standing : undefined
     if (!standing.isLeader && (await this.#leader.isStalled(standing, signal)))
       await this.tail.ship({ coversAll: true, signal })
     return standing.isLeader
+  }
+
+  /** Most awake databases are idle, and a read of each log at each tick would take a tenth of the node's time. */
+  async #shipNews(signal: AbortSignal): Promise<Standing | undefined> {
+    const [stamp, idle] = [this.#components.source.logs.idleStamp?.(this.#subject.database), this.#idle]
+    if (idle !== undefined && idle.stamp === stamp && !(idle.standing.isLeader && this.tail.known.isStale))
+      return idle.standing
+    this.#idle = undefined
+    const standing = await this.tail.ship({ signal })
+    if (stamp !== undefined && standing !== undefined) this.#idle = { stamp, standing }
+    return standing
   }
 
   /**

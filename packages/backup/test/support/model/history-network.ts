@@ -290,6 +290,12 @@ export class HistoryNetwork {
           const { clusterId, recovery, isAsleep, leader } = database
           return { ...database.read(id, range), clusterId, recovery, isAsleep, isLeader: !isAsleep && leader === id }
         },
+        idleStamp: (name) => {
+          const database = living(name)
+          if (database === undefined || database.isAsleep || this.unreadable.has(id)) return undefined
+          const { throughIndex } = database.read(id, { afterIndex: Number.MAX_SAFE_INTEGER, maxBytes: 0 })
+          return `${database.recovery} ${database.leader} ${throughIndex}`
+        },
         hold: (name, index) => void holds.set(name, index),
       },
       removedReplicas: {

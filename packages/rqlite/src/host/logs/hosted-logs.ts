@@ -22,7 +22,7 @@ import { recoveryOnDisk } from '../start/lineage.js'
 import { readStopRecord } from '../stop-record.js'
 import type { TaskQueues } from '../task-queues.js'
 import { type AppliedState, appliedStateOf } from './applied-state.js'
-import { IdleReads } from './idle-reads.js'
+import { IdleReads, idleStampOf } from './idle-reads.js'
 import { LogHolds } from './log-holds.js'
 import { Replays, type ReplaysInit } from './replays.js'
 import { takeImage } from './take-image.js'
@@ -64,6 +64,11 @@ export class HostedLogs implements ReplicaLogs {
       if (error instanceof BoltBusyError || (error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
       throw error
     }
+  }
+
+  idleStamp(name: string): string | undefined {
+    const hosted = this.#components.hosted.get(name)
+    return hosted && idleStampOf(hosted)
   }
 
   hold(name: string, afterIndex: number | undefined): void {
