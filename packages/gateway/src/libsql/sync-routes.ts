@@ -37,15 +37,19 @@ const frames: Serve = async (ask, values) => {
       'this libSQL client is too old for an embedded replica',
       'upgrade it to one with libSQL 0.9.16 or newer',
     )
-  const first = await ask(request).catch(throwAsSyncFailure)
+  const first = await ask(request)
   return first.end > request.from ? download(ask, request, first) : json(400, { generation: first.generation })
 }
 
-/** A client syncs after each of its writes, and reports this error as that of the write (I15). */
+/**
+ * A client syncs after each of its writes, also after one that has failed, and then reports only the error of the sync.
+ * So that error must not say what has become of the write, nor advise to repeat it (I15).
+ */
 const throwAsSyncFailure = (cause: unknown): never => {
   const { code, message, hint, details } = toDbClusterError(cause)
-  throw new DbClusterError(code, `the sync failed; if it followed a write, that write is applied. Cause: ${message}`, {
-    hint: hint?.replace(/^nothing was applied\W*/, '') || undefined,
+  const outcome = 'If it followed a write, that write may or may not be applied: read the data before you repeat it'
+  throw new DbClusterError(code, `the sync failed: ${message}. ${outcome}`, {
+    hint: hint?.replace(/^nothing was applied\W*/, '').replace(/\b(?:send it|try) again/, 'sync again') || undefined,
     details,
     cause,
   })
@@ -53,10 +57,11 @@ const throwAsSyncFailure = (cause: unknown): never => {
 
 /** Creates the routes of libSQL's HTTP sync, and the refusals of other protocols. packages/query/src/sync/SPEC.md describes it. */
 export const createSyncRoutes = (components: GuardComponents & CallComponents): readonly Route[] => {
+  const guard = createStreamingGuard(components)
   const served = (path: string, serve: Serve): GuardedRoute => ({
     method: 'GET',
     path,
-    guard: createStreamingGuard(components),
+    guard,
     handle: ({ headers, pathValues, requestId, onDisconnect }, { credential }) => {
       const database = pathValues.database ?? databaseOfHost(headers.get('host'), components.config)
       const ask: AskSync = async (fields) => {
@@ -69,7 +74,10 @@ export const createSyncRoutes = (components: GuardComponents & CallComponents): 
   return [
     served('/info', info),
     served('/export/:generation', exportFile),
-    served('/sync/:generation/:start/:end', frames),
+    {
+      ...served('/sync/:generation/:start/:end', frames),
+      guard: (request, next) => guard(request, next).catch(throwAsSyncFailure),
+    },
     { ...refused('/sync/*', 'this path', 'request /sync/GENERATION/START/END'), method: 'GET' },
     refused(
       '/sync/*',
