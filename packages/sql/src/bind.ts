@@ -61,7 +61,10 @@ export const typedArguments = (plan: StatementPlan, args: TypedArgs = []): reado
   if (args.length !== parameters.count) {
     const expected = parameters.count === 1 ? '1 argument' : `${parameters.count} arguments`
     throw new DbClusterError('INVALID_VALUE', `the statement takes ${expected}, ${args.length} given`, {
-      hint: 'pass one argument per placeholder; ?NNN and repeated names count once, ?5 alone counts 5',
+      hint:
+        args.length === 0 && parameters.names.size > 0
+          ? 'no value has arrived for its names. A libSQL client with syncUrl leaves out the named arguments of a write: give it an array instead'
+          : 'pass one argument per placeholder; ?NNN and repeated names count once, ?5 alone counts 5',
       details: { expected: parameters.count, given: args.length },
     })
   }
