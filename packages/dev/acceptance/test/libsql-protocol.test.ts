@@ -404,6 +404,45 @@ describe('@libsql/client', () => {
     expect(await replica.execute('SELECT a FROM synced')).toEqual([[1], [2]])
   })
 
+  test('gets definitions that its SQLite would refuse in another form, and no hidden table', async () => {
+    await using replica = embedded('translated.db', '')
+    const computed = [
+      'floor(n)',
+      'ceil(n)',
+      'trunc(n)',
+      'sign(n)',
+      'mod(n, 2)',
+      'radians(n)',
+      'n * log(2, 8)',
+      "'[4]' ->> -1",
+    ]
+    await run(
+      `CREATE TABLE x (n CHECK (ceil(n) < pow(2, 9)), s VARCHAR(1_000), function, language, ${computed.map((one, at) => `c${at} AS (${one})`)})`,
+      'CREATE INDEX by_sign ON x (sign(n), ceiling(n)) WHERE floor(n) < pi()',
+      'CREATE VIEW named AS SELECT 1_000, if(n > 0, 1) FROM x',
+      "INSERT INTO x (n) VALUES (2.5), (-2.5), (0), (-7), ('3'), ('three'), (x'31'), (NULL)",
+    )
+    const all = `SELECT ${computed.map((_, at) => `typeof(c${at}) || printf('%.9f', c${at})`).join(' || ')} FROM x ORDER BY rowid`
+    const expected = await Promise.all(
+      [0, 1, 2, 3, 4, 5, 6, 7].map(async (at) => (await run(`${all} LIMIT 1 OFFSET ${at}`))[0]?.response?.result?.rows),
+    )
+    const local = await replica.execute(all)
+    expect(expected).toEqual(local.map(([value]) => [[{ type: 'text', value }]]))
+    expect(await replica.execute('SELECT "1_000", "if(n > 0, 1)" FROM named LIMIT 1')).toEqual([[1000, 1]])
+    expect(await replica.execute('SELECT * FROM pragma_integrity_check')).toEqual([['ok']])
+    expect(await replica.execute("SELECT name FROM sqlite_schema WHERE name LIKE '%dbc%'")).toEqual([])
+    await run('DROP VIEW named', 'DROP TABLE x')
+  })
+
+  test('learns that it has dropped the named arguments of a write', async () => {
+    await using replica = embedded('named.db', '')
+    await replica.execute('CREATE TABLE named (a)')
+    const sql = 'INSERT INTO named VALUES (:a)'
+    await expect(replica.call('execute', { sql, args: { a: 1 } })).rejects.toThrow(/syncUrl leaves out the named/)
+    await replica.call('execute', { sql, args: [1] })
+    await run('DROP TABLE named')
+  })
+
   test('can read its embedded replica although definitions exceed the limits of its SQLite', async () => {
     await using replica = embedded('limits.db', '')
     const nested = (form: string, depth: number): string =>

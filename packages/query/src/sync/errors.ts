@@ -1,6 +1,7 @@
 import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
 import { ViewFailure } from '@dbcluster/reader'
 import { fileInUse } from '@dbcluster/replica'
+import type { Unloadable } from '@dbcluster/sql/internal'
 
 /** Errors of the system that pass, and leave the files of a log as they are. */
 const SHORTAGES: ReadonlySet<string> = new Set(['EMFILE', 'ENFILE', 'ENOMEM'])
@@ -21,14 +22,16 @@ export const exportGone = (generation: number): DbClusterError =>
     hint: 'open the replica again',
   })
 
-export const tooComplex = (type: string, name: string): DbClusterError =>
-  new DbClusterError(
-    'CONFLICT',
-    `the ${type} ${JSON.stringify(name)} is too complex for the SQLite of an embedded replica`,
-    {
-      hint: 'give it fewer levels of parentheses, and no call with more than 127 arguments',
-    },
-  )
+export const unloadable = (type: string, name: string, { call }: Unloadable): DbClusterError => {
+  const what = `the ${type} ${JSON.stringify(name)}`
+  return call === undefined
+    ? new DbClusterError('CONFLICT', `${what} is too complex for the SQLite of an embedded replica`, {
+        hint: 'give it fewer levels of parentheses or of calls such as mod(), and no call with more than 127 arguments',
+      })
+    : new DbClusterError('CONFLICT', `${what} calls ${call}(), which the SQLite of an embedded replica refuses there`, {
+        hint: 'store the value in an ordinary column, or use a client without syncUrl',
+      })
+}
 
 export const switchedOff = (): DbClusterError =>
   new DbClusterError('FORBIDDEN', 'this node serves no embedded replicas', {

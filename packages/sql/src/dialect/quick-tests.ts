@@ -12,7 +12,9 @@ const callsOf = (names: readonly RegExp[]): string =>
 const OPTIONAL = `${callsOf(OPTIONAL_FUNCTIONS.map(({ names }) => names))}|regexp`
 const NUMBERS = String.raw`\b\d[\da-fx.]{0,40}_|\.\d{3}|[\d.]e[-+]?\d{1,3}\b`
 const TRUTH_TEST = String.raw`\bis\b[\w\s(]{0,41}(?:(?:true|false)\b|/\*|--)`
-const MAY_DIFFER = new RegExp(
+
+/** Matches a text to which some rule may apply. */
+export const MAY_DIFFER = new RegExp(
   `${OPTIONAL}|${callsOf(FUNCTION_RULES.map(([names]) => names))}|${NUMBERS}|${TRUTH_TEST}|like|glob|->`,
   'i',
 )

@@ -21,7 +21,7 @@ export interface ArgumentTest {
 
 /** What a statement is rewritten with. */
 export interface StatementInit {
-  readonly plan: StatementPlan
+  readonly plan: Pick<StatementPlan, 'parameters'>
   readonly tree: Tree
   readonly engine: Engine
   readonly evaluate: Evaluate
