@@ -1,4 +1,3 @@
-import { rm } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -56,6 +55,7 @@ import { openNetwork } from './open-network.js'
 import { openRestoreTests } from './open-restore-tests.js'
 import { openServing } from './open-serving.js'
 import { portSource } from './port-source.js'
+import { removeLeftovers } from './remove-leftovers.js'
 import { replicaSecrets } from './replica-secrets.js'
 import { serveQueries } from './serve-queries.js'
 import { VERSION } from './version.js'
@@ -180,8 +180,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     onNetworkIsNewer: init.onFatal,
   })
   const [transfersDirectory, seedsDirectory] = [join(dataDir, 'transfers'), join(dataDir, 'seeds')]
-  // What an earlier run has left: those who wanted it have got an error.
-  for (const path of [transfersDirectory, seedsDirectory]) await rm(path, { recursive: true, force: true })
+  await removeLeftovers(transfersDirectory, seedsDirectory)
   const copies = createCopies({ program: programs.copies, version: VERSION })
   const removedReplicas = new RemovedReplicas(dataDir)
   const remains = new Remains(dataDir)
@@ -270,6 +269,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   onStop(() => serving?.stop())
   onStop(() => elections.leave())
   onStop(() => coordinator.stopOffering())
+  onStop(() => query.pageLogHandOver.giveAll())
   onStop(followRoster(coordinator, network))
   const { peerId } = network
   const files = { remains, removedReplicas, backups, jobs: query.jobs, pageLogs: query.pageLogs }

@@ -9,6 +9,7 @@ import {
   STANDING_LEASE_PROTOCOL,
   WATCH_PROTOCOL,
 } from '@dbcluster/protocol'
+import { PAGE_LOG_PROTOCOL } from '@dbcluster/protocol/internal'
 import type { QueryService } from '@dbcluster/query'
 import { serveMembers } from './serve-members.js'
 
@@ -21,6 +22,7 @@ export const serveQueries = (network: Network, coordinator: Coordinator, query: 
   // Nodes of level 5 send lists of reads here. After an empty response, they forward each request instead.
   network.handle('/dbcluster/read/1', async () => encodeMessage([]), fromMembers)
   network.handleMessages(STANDING_LEASE_PROTOCOL, (incoming) => query.leases.receive(incoming), fromMembers)
+  network.handle(PAGE_LOG_PROTOCOL, ({ from, payload }) => query.pageLogHandOver.handle(from, payload), fromMembers)
   const requestsMax = LIMITS.waitingRequests
   network.handle(WATCH_PROTOCOL, (incoming) => query.handleClient(incoming), { audience: 'everyone', requestsMax })
   network.handle(DATA_VERSION_PROTOCOL, (incoming) => query.live.handleVersion(incoming), {

@@ -6,6 +6,7 @@ export {
   ANCESTORS_LEVEL,
   CHANGED_REPORTS_LEVEL,
   CHECKSUM_LEVEL,
+  KEPT_PAGE_LOGS_LEVEL,
   OLDEST_LEVEL,
   POOL_LEVEL,
   QUARANTINE_QUESTION_LEVEL,
@@ -27,6 +28,7 @@ export {
   type PieceRequest,
 } from './peers/file-requests.js'
 export { HISTORY_FILL_PROTOCOL, type HistoryFill, HistoryFillSchema } from './peers/history-fill.js'
+export { PAGE_LOG_PROTOCOL, type PageLogOffer, PageLogRequestSchema } from './peers/page-log-requests.js'
 export {
   QUARANTINE_PROTOCOL,
   QUARANTINE_QUESTION_MAX,

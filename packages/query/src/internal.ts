@@ -2,3 +2,4 @@
 
 export { RestoreTests } from '@dbcluster/jobs'
 export { type LongWayReason, type ReadNowComponents, readNow } from './server/read-now.js'
+export { PAGE_LOGS_FOLDER } from './sync/page-logs.js'

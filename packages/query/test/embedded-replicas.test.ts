@@ -41,8 +41,8 @@ afterEach(() => world.service.close())
 /** The store takes no part in these tests. */
 const backups = { purgeHistory: async () => ({ backups: 0, segments: 0 }) } as never
 
-const startNode = (maxBytes = 1024 * MIB): void => {
-  ;[directory, nowMs, counts, unheard] = [mkdtempSync(join(scratch, 'node-')), 0, {}, undefined]
+const startNode = (maxBytes = 1024 * MIB, own = mkdtempSync(join(scratch, 'node-'))): void => {
+  ;[directory, nowMs, counts, unheard] = [own, 0, {}, undefined]
   const count = (kind: string, added: number) => void Object.assign(counts, { [kind]: (counts[kind] ?? 0) + added })
   world = createWorld({
     records: NAMES.map((name) => recordOf(name)),
@@ -59,6 +59,14 @@ const startNode = (maxBytes = 1024 * MIB): void => {
     return { record }
   }
   Object.assign(world.components.coordinator, { ask })
+}
+
+/** Starts a new process with the record and the files of the last one. */
+const restartNode = async (): Promise<void> => {
+  const sync = world.records.get(NAME)?.sync
+  startNode(undefined, directory)
+  changeRecord({ sync } as never)
+  await world.service.pageLogs.load()
 }
 
 const changeRecord = (change: Partial<DatabaseRecord>, name = NAME): DatabaseRecord => {
@@ -191,6 +199,25 @@ describe('a sync', () => {
     expect(client.rows('PRAGMA application_id')).toEqual([[7]])
   })
 
+  test('has neither the hidden tables nor their rows, and sends few pages while they grow', async () => {
+    const hidden = (sql: string) => rqlited.replica.client.execute([{ sql }])
+    const rows = (count: number) => fill(count, 3_000, 'HIDDEN').replace('INTO t', 'INTO _dbcluster_test')
+    await hidden('CREATE TABLE _dbcluster_test (v UNIQUE ON CONFLICT IGNORE)')
+    await hidden(rows(100))
+    const client = await Client.open()
+    for (const sql of [rows(101), 'DELETE FROM _dbcluster_test WHERE rowid = 7', rows(102)]) {
+      await hidden(sql)
+      await write('UPDATE t SET v = v WHERE id = 1')
+      expect(await client.sync()).toBeLessThanOrEqual(12)
+    }
+    expect(client.rows("SELECT name FROM sqlite_schema WHERE tbl_name LIKE '%dbc%'")).toEqual([])
+    expect(Buffer.concat(client.pages).includes('HIDDEN') || logHas('HIDDEN')).toBe(false)
+    await hidden('DROP TABLE _dbcluster_test')
+    await write(fill(300, 3_000))
+    await client.sync()
+    expect(Buffer.concat(client.pages).equals(Buffer.concat((await Client.open()).pages))).toBe(true)
+  })
+
   test.each([
     ['an earlier life', 98, 0],
     ['another database', 5_000, 3],
@@ -267,6 +294,48 @@ describe('a log of pages', () => {
     truncateSync(logFiles().find((file) => file.endsWith(`/${name}`)) ?? '')
     await write(fill(20, 300))
     expect(await client.sync()).toBeGreaterThanOrEqual(client.pages.length)
+  })
+
+  test('outlives clean stops, also for a client that is behind', async () => {
+    const [behind, steady] = [await Client.open(), await Client.open()]
+    for (const id of [1, 100, 200]) {
+      await write(`UPDATE t SET v = upper(v) WHERE id = ${id}`)
+      expect(await steady.sync()).toBeLessThanOrEqual(6)
+      await world.service.close()
+      await restartNode()
+    }
+    expect(await behind.sync()).toBeLessThanOrEqual(12)
+    expect(counts.bridge).toBe(0)
+  })
+
+  const rival = { lineage: 0, life: 1, first: 100, generation: 102, source: { peerId: HERE, log: 'b'.repeat(16) } }
+  test.each<[string, (client: Client) => Promise<unknown>]>([
+    ['a crash', async () => undefined],
+    [
+      'a clean stop, a sync and a crash',
+      (client) =>
+        world.service
+          .close()
+          .then(restartNode)
+          .then(() => client.sync()),
+    ],
+    ['a cut file', () => world.service.close().then(() => truncateSync(logFiles().sort()[1] ?? '', PAGE))],
+    ['a later claim', () => world.service.close().then(() => changeRecord({ sync: rival }))],
+  ])('is deleted at the start after %s', async (_, before) => {
+    const client = await Client.open()
+    await before(client)
+    await restartNode()
+    expect(logFiles()).toEqual([])
+    expect(await client.sync()).toBeGreaterThanOrEqual(client.pages.length)
+  })
+
+  test('is not continued after a restart if only the majority knows a later claim', async () => {
+    const client = await Client.open()
+    await world.service.close()
+    await restartNode()
+    unheard = rival
+    expect(await client.sync()).toBeGreaterThanOrEqual(client.pages.length)
+    expect(client.generation).toBe(104)
   })
 
   test('begins again when its changes exceed the share, without an error for the client', async () => {

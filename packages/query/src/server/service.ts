@@ -34,6 +34,7 @@ import {
 } from '@dbcluster/replica'
 import { LiveQueries } from '../live/live-queries.js'
 import { Router } from '../routing/router.js'
+import { PageLogHandOver } from '../sync/hand-over.js'
 import { PageLogs } from '../sync/page-logs.js'
 import { Admission, type Admitted, IN_PROGRESS_MAX } from './admission.js'
 import type { QueryNode } from './components.js'
@@ -79,6 +80,8 @@ export class QueryService {
   /** @internal */
   readonly pageLogs: PageLogs
   /** @internal */
+  readonly pageLogHandOver: PageLogHandOver
+  /** @internal */
   readonly hashes: ContentHashes
   readonly #node: QueryNode
   readonly #processes: ProcessLeases
@@ -115,6 +118,7 @@ export class QueryService {
       reserved: new ReservedNames(components),
       trail: new AuditTrail(components.audit, components.nowMs),
     }
+    this.pageLogHandOver = new PageLogHandOver(this.#node)
     this.#admission = new Admission(components.admission, () => performance.now())
     this.#backupAdvice = new BackupAdvice(components)
     refuseDamagedWakes(components)
@@ -208,10 +212,11 @@ export class QueryService {
     return this.#inFlight === 0 ? Promise.resolve() : new Promise((resolve) => this.#onIdle.push(resolve))
   }
 
-  /** Reads the jobs and reserved names of an earlier run, and concludes the interrupted jobs. Call it after the coordinator has started. */
+  /** Reads the jobs, reserved names and logs of pages of an earlier run, and concludes the interrupted jobs. Call it after the coordinator has started. */
   async loadJobs(): Promise<void> {
     this.#node.stamper.start()
     await this.#node.reserved.load()
+    await this.pageLogs.load()
     return this.#node.jobs.load(this.#node.coordinator)
   }
 
@@ -220,10 +225,9 @@ export class QueryService {
     return this.#node.jobs
   }
 
-  /** Ends all jobs, and deletes their files. Nothing is served afterwards. */
-  close(): Promise<void> {
-    this.pageLogs.close()
-    return this.#node.jobs.close()
+  /** Ends all jobs, deletes their files, and saves the logs of pages. Nothing is served afterwards. */
+  async close(): Promise<void> {
+    await Promise.all([this.pageLogHandOver.keepAll(), this.#node.jobs.close()])
   }
 
   /** @param read decodes the message, and returns the request and its principal */

@@ -19,6 +19,11 @@ interface Transaction {
   readonly firstSlot: number
 }
 
+/** A generation without its path, as JSON. */
+export interface SavedGeneration extends Pick<Generation, 'number' | 'baseSize' | 'beganAtMs'> {
+  readonly transactions: readonly Pick<Transaction, 'pages' | 'size'>[]
+}
+
 /** The frames of a transaction with so many pages. Fillers make their number even (SPEC.md, S6). */
 export const framesFor = (pages: number): number => Math.max(2, pages + (pages % 2))
 
@@ -46,6 +51,11 @@ export class Generation {
 
   get bytes(): number {
     return this.#slots * SYNC_PAGE_BYTES
+  }
+
+  get saved(): SavedGeneration {
+    const { number, baseSize, beganAtMs } = this
+    return { number, baseSize, beganAtMs, transactions: this.#transactions.map(({ pages, size }) => ({ pages, size })) }
   }
 
   /** Adds a transaction whose pages were appended to the file. */

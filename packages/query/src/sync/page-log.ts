@@ -5,6 +5,7 @@ import { SYNC_PAGE_BYTES, SYNC_PART_PAGES } from '@dbcluster/protocol/internal'
 import { type Captured, type CaptureJob, followWal } from '@dbcluster/reader/internal'
 import { type Frame, framesFor, Generation, partOf, readFrames } from './generation.js'
 import { type Place, readPages, writePages } from './page-files.js'
+import { type SavedLog, writeSavedLog } from './saved-log.js'
 
 /** Clients empty their write-ahead log only between generations. */
 const GENERATION_FRAMES = 1_000
@@ -12,6 +13,12 @@ const GENERATION_FRAMES = 1_000
 const KEPT_MIN_BYTES = 8 * 1024 * 1024
 /** For so long after a part of a download, four times as much is kept. */
 const DOWNLOAD_MS = 60_000
+
+/** No file has this version. So the next sync compares all pages, which may be those of another replica or release. */
+const UNKNOWN_FILE: FileState = { run: '', version: Number.NaN }
+
+/** A name for a log, or for its directory. */
+export const randomId = (): string => randomBytes(8).toString('hex')
 
 /** Pages or frames from some index on. */
 export interface Part {
@@ -28,8 +35,10 @@ export interface FileState {
 
 /** Settings of a {@link PageLog}. */
 export interface PageLogInit {
-  /** It makes a directory of its own there. */
-  readonly parent: string
+  /** Only this log uses it. The first capture makes it. */
+  readonly directory: string
+  /** Internal name. */
+  readonly database: string
   /** Of the database. */
   readonly lineage: string
   readonly retentionMs: number
@@ -38,20 +47,60 @@ export interface PageLogInit {
 
 /** The pages of one database for its embedded replicas: a base, and the generations that follow it. Calls must not overlap. */
 export class PageLog {
-  readonly id = randomBytes(8).toString('hex')
+  readonly database: string
+  readonly directory: string
   readonly lineage: string
   usedAtMs: number
   readonly #init: PageLogInit
   /** Their numbers are even, and have no gaps. The base is the file at the beginning of the first. */
   readonly #generations: Generation[] = []
+  #id = randomId()
+  /** While it is sealed, the id under which its newest generation was claimed. */
+  #sealedId: string | undefined
   #last: CaptureJob['last'] = { sequence: 0, size: 0, trail: undefined }
   #file: FileState | undefined
   #downloadedAtMs = Number.NEGATIVE_INFINITY
 
-  constructor(init: PageLogInit) {
+  /** @param saved the state of the files in its directory. The log is sealed then */
+  constructor(init: PageLogInit, saved?: SavedLog) {
     this.#init = init
+    this.database = init.database
+    this.directory = init.directory
     this.lineage = init.lineage
-    this.usedAtMs = init.nowMs()
+    this.usedAtMs = saved?.usedAtMs ?? init.nowMs()
+    if (saved === undefined) return
+    for (const { transactions, ...rest } of saved.generations) {
+      const generation = new Generation({ path: this.#pathOf(String(rest.number)), ...rest })
+      for (const { pages, size } of transactions) generation.add(pages, size)
+      this.#generations.push(generation)
+    }
+    this.#last = { sequence: saved.sequence, size: saved.size, trail: undefined }
+    this.#file = UNKNOWN_FILE
+    this.#sealedId = saved.id
+  }
+
+  /** Names it in its next claim. */
+  get id(): string {
+    return this.#id
+  }
+
+  /** Whether copies of it may exist. It must not change before it has won the next generation (SPEC.md, S8). */
+  get isSealed(): boolean {
+    return this.#sealedId !== undefined
+  }
+
+  /** Whether the claim with this id is its own. */
+  isNamed(id: string | undefined): boolean {
+    return id !== undefined && (id === this.#id || id === this.#sealedId)
+  }
+
+  /** Seals it, and makes its directory complete, so that a later process or another node can continue it. */
+  save(): Promise<void> {
+    if (this.#sealedId === undefined) [this.#sealedId, this.#id] = [this.#id, randomId()]
+    const [{ database, lineage, usedAtMs }, { sequence, size }] = [this, this.#last]
+    const generations = this.#generations.map(({ saved }) => saved)
+    const state = { database, lineage, id: this.#sealedId, usedAtMs, sequence, size, generations }
+    return writeSavedLog(this.directory, state)
   }
 
   /** The newest generation; 0 before the first. */
@@ -82,7 +131,7 @@ export class PageLog {
   /** Where the next capture writes, and what it compares with. The first one writes the base. */
   async nextCapture(run: string, maxBytes: number): Promise<Omit<CaptureJob, 'header'>> {
     if (this.#file === undefined) {
-      await mkdir(this.#pathOf(''), { recursive: true, mode: 0o700 })
+      await mkdir(this.directory, { recursive: true, mode: 0o700 })
       await Promise.all(['base', 'hashes'].map((name) => writeFile(this.#pathOf(name), '')))
     }
     const { path = this.#pathOf('base'), bytes: at = 0 } = this.#generations.at(-1) ?? {}
@@ -108,6 +157,7 @@ export class PageLog {
     const path = this.#pathOf(String(number))
     await writeFile(path, '')
     this.#generations.push(new Generation({ number, path, baseSize: this.#last.size, beganAtMs: this.#init.nowMs() }))
+    this.#sealedId = undefined
   }
 
   /** Whether it has the transactions of a generation. */
@@ -163,7 +213,7 @@ export class PageLog {
   }
 
   remove(): Promise<void> {
-    return rm(this.#pathOf(''), { recursive: true, force: true })
+    return rm(this.directory, { recursive: true, force: true })
   }
 
   /** The odd generation before the oldest has the base as one transaction. It overwrites whatever a client has. */
@@ -193,7 +243,7 @@ export class PageLog {
   }
 
   #pathOf(name: string): string {
-    return join(this.#init.parent, this.id, name)
+    return join(this.directory, name)
   }
 }
 

@@ -1,10 +1,15 @@
+import { mkdir, readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { AdminComponents } from '@dbcluster/admin'
 import { KeyedMutex } from '@dbcluster/base'
 import { type ReplicaStatus, splitInternalName } from '@dbcluster/protocol'
 import { holdersOf, lineageKeyOf } from '@dbcluster/replica'
-import { PageLog } from './page-log.js'
+import { notSource } from './errors.js'
+import { PageLog, randomId } from './page-log.js'
+import { readSavedLog, type SavedLog } from './saved-log.js'
 
+/** The folder of the logs in `transfersDirectory`. Unlike the other files there, it outlives the process. */
+export const PAGE_LOGS_FOLDER = 'page-logs'
 /** A log counts as at least so large, which limits their number too. */
 const COUNTED_MIN_BYTES = 1024 * 1024
 /** After so long without a request, a log gives way to other logs of its app. */
@@ -36,15 +41,29 @@ interface Entry {
   isDropped: boolean
 }
 
-/** The logs of pages on this node: their shares of the disk, and their ends. They do not outlive the process. */
+/** The logs of pages on this node: their shares of the disk, and their ends. */
 export class PageLogs {
   readonly #components: Components
   readonly #entries = new Map<string, Entry>()
   readonly #mutex = new KeyedMutex()
+  readonly #parent: string
   #sweeper: NodeJS.Timeout | undefined
+  #isClosed = false
 
   constructor(components: Components) {
     this.#components = components
+    this.#parent = join(components.transfersDirectory, PAGE_LOGS_FOLDER)
+  }
+
+  /** Takes the logs that the last process has saved, and deletes all other files. Call it before the first request. */
+  async load(): Promise<void> {
+    for (const folder of await readdir(this.#parent).catch(() => [])) {
+      const directory = join(this.#parent, folder)
+      const saved = this.#components.sync.maxBytes > 0 && (await readSavedLog(directory).catch(() => undefined))
+      if (saved && !this.#entries.has(saved.database))
+        await this.settle(this.#add(saved.database, directory, saved).name)
+      else await rm(directory, { recursive: true, force: true })
+    }
   }
 
   get totals(): { readonly logs: number; readonly bytes: number } {
@@ -62,13 +81,48 @@ export class PageLogs {
   use<T>(name: string, task: (log: PageLog) => Promise<T>): Promise<T> {
     return this.#mutex.run(name, async () => {
       await this.#removeIfOver(name)
-      const { log } = this.#entries.get(name) ?? this.#add(name)
+      // A request may have waited while the log was handed over. A new log here would supersede it.
+      if (this.#isClosed && !this.#entries.has(name)) throw notSource()
+      const { log } = this.#entries.get(name) ?? this.#add(name, join(this.#parent, randomId()))
       try {
         return await task(log)
       } finally {
         log.usedAtMs = this.#components.nowMs()
         if (log.version === undefined) this.drop(name)
       }
+    })
+  }
+
+  /** Takes the log of another node. `fetch` fills an empty directory, and `claim` makes this node the source. */
+  receive(
+    name: string,
+    fetch: (directory: string) => Promise<void>,
+    claim: (log: PageLog) => Promise<void>,
+  ): Promise<void> {
+    return this.#mutex.run(name, async () => {
+      await this.#removeIfOver(name)
+      if (this.#isClosed || this.#entries.has(name)) throw notSource()
+      const directory = join(this.#parent, randomId())
+      try {
+        await mkdir(directory, { recursive: true, mode: 0o700 })
+        await fetch(directory)
+        await claim(this.#add(name, directory, await readSavedLog(directory)).log)
+      } catch (error) {
+        // A claim that lacks only its confirmation has superseded the sender's log already, so this one stays.
+        if (!this.#entries.has(name)) await rm(directory, { recursive: true, force: true })
+        throw error
+      }
+    })
+  }
+
+  /** Saves a log, and runs a task before any request changes it again. It does nothing if the log is over. */
+  save(name: string, task?: (log: PageLog) => Promise<void>): Promise<void> {
+    return this.#mutex.run(name, async () => {
+      await this.#removeIfOver(name)
+      const log = this.#entries.get(name)?.log
+      if (log === undefined || log.generation === 0) return
+      await log.save()
+      await task?.(log)
     })
   }
 
@@ -126,16 +180,17 @@ export class PageLogs {
     await run().finally(() => clearInterval(timer))
   }
 
-  /** Deletes all logs. */
-  close(): void {
+  /** Begins no further log. @returns the databases that have one, the most recently used first */
+  close(): readonly string[] {
+    this.#isClosed = true
     clearInterval(this.#sweeper)
-    for (const name of this.#entries.keys()) this.drop(name)
+    return [...this.#entries.values()].sort((a, b) => b.log.usedAtMs - a.log.usedAtMs).map(({ name }) => name)
   }
 
-  #add(name: string): Entry {
-    const { coordinator, replicas, transfersDirectory, sync, nowMs } = this.#components
-    const [parent, lineage] = [join(transfersDirectory, 'page-logs'), lineageKeyOf(coordinator.database(name))]
-    const log = new PageLog({ parent, lineage, retentionMs: sync.retentionMs, nowMs })
+  #add(name: string, directory: string, saved?: SavedLog): Entry {
+    const { coordinator, replicas, sync, nowMs } = this.#components
+    const lineage = saved?.lineage ?? lineageKeyOf(coordinator.database(name))
+    const log = new PageLog({ directory, database: name, lineage, retentionMs: sync.retentionMs, nowMs }, saved)
     const entry = { name, app: splitInternalName(name).app, path: replicas.file(name), log, isDropped: false }
     this.#entries.set(name, entry)
     const sweep = (): void => {
@@ -149,7 +204,7 @@ export class PageLogs {
     const { coordinator, network, sync, nowMs } = this.#components
     const record = coordinator.database(name)
     if (isDropped || record === undefined || lineageKeyOf(record) !== log.lineage) return true
-    const isSuperseded = log.generation > 0 && record.sync?.source?.log !== log.id
+    const isSuperseded = log.generation > 0 && !log.isNamed(record.sync?.source?.log)
     return isSuperseded || !holdersOf(record).includes(network.peerId) || nowMs() - log.usedAtMs > sync.retentionMs
   }
 

@@ -68,7 +68,7 @@ const withRetries = async (
 }
 
 /** The nodes with a replica that respond. The source comes first, and then the leader's node, which needs no other for a sync. */
-const candidatesOf = ({ network, databases }: SyncComponents, record: DatabaseRecord): readonly string[] => {
+export const candidatesOf = ({ network, databases }: SyncComponents, record: DatabaseRecord): readonly string[] => {
   const holders = holdersOf(record)
   const heard = reachedOf(network, holders).filter((peerId) => network.health(peerId).silent !== true)
   const leader = nodeOf(record, databases.running(record.name)?.lastView?.raft.leaderId)

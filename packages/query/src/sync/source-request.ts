@@ -1,10 +1,10 @@
-import { hash } from 'node:crypto'
-import { type DatabaseRecord, splitInternalName, toDbClusterError } from '@dbcluster/protocol'
+import { type DatabaseRecord, splitInternalName } from '@dbcluster/protocol'
 import { SYNC_FRAME_BYTES, SYNC_PAGE_BYTES } from '@dbcluster/protocol/internal'
 import { fileInUse, lineageKeyOf, mayCopy, type RequestContext, sizeOf } from '@dbcluster/replica'
 import { type Capture, capture } from './capture.js'
+import { advance, confirm } from './claims.js'
 import type { SyncComponents, SyncOperation, SyncResult } from './components.js'
-import { explain, exportGone, foreignFile, noMajority, notSource, switchedOff } from './errors.js'
+import { explain, exportGone, foreignFile, notSource, switchedOff } from './errors.js'
 import { type FreshFile, freshFile } from './fresh-file.js'
 import type { PageLog, Part } from './page-log.js'
 
@@ -55,19 +55,20 @@ class SourceRequest {
   async begin(operation: SyncOperation, fresh: FreshFile): Promise<Part & Partial<SyncResult>> {
     const { step, generation, from } = operation
     const log = this.#log
+    if (log.isSealed) await advance(this.#node, log)
     if (log.version === undefined || step === 'info') await this.#refresh(fresh)
     // A new client must begin with the present state. Each opening asks for `info`, so that generation begins only with its export.
     const offered = log.hasChanges ? log.generation + 2 : log.generation
     const isTaken = step === 'export' && generation === offered && log.hasChanges
     // A client that has just entered the newest generation must be able to finish there.
     const hasEnded = log.isDue && generation === log.generation && from > 0
-    if (log.generation === 0 || isTaken || hasEnded) await this.#advance()
+    if (log.generation === 0 || isTaken || hasEnded) await advance(this.#node, log)
     await this.#trim()
     if (step === 'info') return { generation: Math.max(offered, log.generation), end: 0, bytes: NO_BYTES }
     if (step === 'export') return (await this.#read(operation)) ?? Promise.reject(exportGone(generation))
 
     // A newer source may have sent the client here, with a file that these frames do not fit (S4).
-    if (generation > log.generation || (from === 0 && log.has(generation))) await this.#confirm()
+    if (generation > log.generation || (from === 0 && log.has(generation))) await confirm(this.#node, log)
     const first = this.#node.coordinator.database(this.#name)?.sync?.first ?? log.generation
     if (generation < first || generation > log.generation) throw foreignFile(generation)
     // The sender answers for an end mark itself, once it has heard of this generation.
@@ -126,32 +127,6 @@ class SourceRequest {
     } catch (error) {
       throw fileInUse(String(error))
     }
-  }
-
-  /** Begins the next generation, once a majority has given it to this log. */
-  async #advance(): Promise<void> {
-    const [{ coordinator, pageLogs }, name, log] = [this.#node, this.#name, this.#log]
-    const known = coordinator.database(name)?.sync
-    // An earlier claim may have lacked only its confirmation.
-    const isClaimed = known?.source?.log === log.id && known.generation > log.generation
-    // Each name counts from another number, so that the replica of another database is refused.
-    const seed = hash('sha256', `${coordinator.roster?.networkId} ${name}`, 'buffer').readUInt32BE()
-    const generation = await this.#confirm(isClaimed ? undefined : { log: log.id, seed })
-    if (log.generation === 0 || generation === log.generation + 2) return log.begin(generation)
-    pageLogs.drop(name)
-    throw notSource()
-  }
-
-  /** @returns the newest generation that a majority knows. @throws DbClusterError unless this log has it */
-  async #confirm(claim?: { readonly log: string; readonly seed: number }): Promise<number> {
-    const [{ coordinator, pageLogs }, name, log] = [this.#node, this.#name, this.#log]
-    const { record } = await coordinator.ask({ kind: 'confirmSync', name, claim }).catch((cause: unknown) => {
-      const { code } = toDbClusterError(cause)
-      throw code === 'INSUFFICIENT_NODES' || code === 'OUTCOME_UNKNOWN' ? noMajority(cause) : cause
-    })
-    if (record.sync?.source?.log === log.id && lineageKeyOf(record) === log.lineage) return record.sync.generation
-    pageLogs.drop(name)
-    throw notSource()
   }
 
   /** After any error, the base may be half changed. */

@@ -6,6 +6,7 @@ import { Lane } from '../support/sql/lane.js'
 import { loadPlainSqlite } from '../support/sql/plain-sqlite.js'
 import { type Group, groupsOf, type Way } from '../support/sql/play.js'
 import { isRefusal, readSqlPage } from '../support/sql/sql-page.js'
+import type { Statement } from '../support/sql/statement.js'
 
 /** Statements to generate. Each is sent three times: alone, in a batch or transaction, and in an open transaction. */
 const STATEMENTS = Number(process.env.DBCLUSTER_TEST_STATEMENTS ?? (PLAYS_ALL ? 600 * REPEAT : 400))
@@ -88,6 +89,23 @@ test(
     if (generated < 400) return
     expect(findings.count('refused') / findings.count()).toBeLessThan(0.05)
     expect(findings.count('same result') / findings.count()).toBeGreaterThan(0.7)
+  },
+  LIMIT_MS,
+)
+
+test(
+  'a third of them go through an embedded replica, whose SQLite loads each definition and reads the same rows',
+  async () => {
+    const scenarios = new Map<number, readonly Statement[]>()
+    for (let [seed, generated] = [FIRST_SEED, 0]; generated < STATEMENTS / 3; seed += 1) {
+      const statements = scenarioOf(seed)
+      scenarios.set(seed, statements)
+      generated += statements.length
+    }
+    const ofLane = ({ database }: Lane) => new Map([...scenarios].filter(([seed]) => databaseOf(seed) === database))
+    const faults = (await Promise.all(lanes.map((lane) => lane.playEmbedded(ofLane(lane))))).flat()
+    process.stdout.write([`${scenarios.size} scenarios, ${faults.length} with a fault\n`, ...faults].join('\n'))
+    expect(faults.map((fault) => fault.split('\n')[0])).toEqual([])
   },
   LIMIT_MS,
 )

@@ -18,10 +18,12 @@ import { testSyncModel } from '../suites/sync-model.js'
 import { allActive, hibernate } from '../support/asleep.js'
 import { runCommand } from '../support/command.js'
 import { EmbeddedClient } from '../support/embedded-client.js'
+import { heal } from '../support/features/faults.js'
 import { filesWith } from '../support/files-with.js'
 import { leaderOf, nodeAt } from '../support/placement.js'
 import { writeSoon } from '../support/rows.js'
 import { replicasOf } from '../support/rqlite-view.js'
+import { SyncProxy } from '../support/sync/proxy.js'
 import { sourceOf } from '../support/sync/source.js'
 
 const ROWS = 'CREATE TABLE rows (n INTEGER PRIMARY KEY)'
@@ -185,8 +187,50 @@ describe('an embedded replica', () => {
     await admin.keys.revoke(key)
     for (const { index } of cluster.nodes) await eventually('the key is refused', async () => !(await isKnown(index)))
     await write(0)
-    await expect(reader.sync()).rejects.toThrow(/401/)
+    await expect(reader.sync()).rejects.toThrow(/401.*may or may not be applied/)
     expect(await reader.execute(LAST)).toEqual([before])
+  })
+
+  test('needs no download while its source restarts, twice, nor after a restart of all nodes', async () => {
+    const restartSource = async (): Promise<void> => {
+      const source = await sourceOf(cluster, 'notes')
+      await write(0)
+      let isStopping = true
+      const stopping = source.kill('SIGTERM').finally(() => {
+        isStopping = false
+      })
+      while (isStopping) await expectLast()
+      await stopping
+      await write((source.index + 1) % NODES)
+      await expectLast()
+      await heal(cluster)
+      await allActive(cluster, source.index, 'notes')
+    }
+    const restartAll = async (): Promise<void> => {
+      await write(0)
+      await Promise.all(cluster.nodes.map((node) => node.kill('SIGTERM')))
+      await heal(cluster)
+      await write(0)
+      await eventually('the gateway reaches the nodes', () => client.sync().then(() => true))
+    }
+    // A restart resets the metrics of a node, so a proxy counts.
+    const proxy = new SyncProxy()
+    proxy.target = cluster.gateway.url
+    const usual = client
+    client = open('notes', { url: await proxy.listen() })
+    try {
+      await expectLast()
+      for (const restart of [restartSource, restartSource, restartAll]) {
+        const before = proxy.pageBytes
+        await restart()
+        await expectLast()
+        expect(proxy.pageBytes - before).toBeLessThan(200_000)
+      }
+    } finally {
+      proxy.close()
+      await client.kill()
+      client = usual
+    }
   })
 
   test('gets the whole file after a promotion', async () => {

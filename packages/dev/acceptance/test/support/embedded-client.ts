@@ -36,7 +36,11 @@ export class EmbeddedClient {
   /** Calls a method of the client. A process is started if there is none. @returns the rows of the result */
   async call(method: string, ...args: unknown[]): Promise<unknown[][]> {
     const cwd = join(REPOSITORY, 'packages/dev/acceptance')
-    this.#process ??= spawn(process.execPath, ['-e', PROGRAM], { cwd, stdio: ['ignore', 'ignore', 'inherit', 'ipc'] })
+    this.#process ??= spawn(process.execPath, ['-e', PROGRAM], {
+      cwd,
+      serialization: 'advanced',
+      stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+    })
     const child = this.#process
     const { rows = [], error } = await new Promise<{ rows?: unknown[][]; error?: string }>((resolve) => {
       const onExit = (): void => resolve({ error: 'the process of the client has ended' })

@@ -1,12 +1,15 @@
+import { join } from 'node:path'
 import { eventually, type TestCluster } from '@dbcluster/testkit'
 import { allActive, hibernate } from '../asleep.js'
 import { databaseHashes } from '../dump.js'
+import { EmbeddedClient } from '../embedded-client.js'
 import { leaderOf, nodeAt } from '../placement.js'
 import type { Address } from './connection.js'
+import { playEmbedded } from './embedded-play.js'
 import { libsqlConnection } from './libsql-connection.js'
 import type { PlainSqlite } from './plain-sqlite.js'
 import { type Group, type Played, play, type Stage, type Way } from './play.js'
-import { isFailure, type Outcome, type Result } from './statement.js'
+import { isFailure, type Outcome, type Result, type Statement } from './statement.js'
 
 /** What all lanes share. */
 export interface LaneComponents extends Pick<Stage, 'refusalOf'> {
@@ -54,6 +57,32 @@ export class Lane {
       if (plays === PLAYS_MAX || !played.differences.some(({ got }) => DISTURBED.test(got))) return played
       await this.#findLeader()
     }
+  }
+
+  /** Plays scenarios through one embedded replica. @returns the faults, each with its seed */
+  async playEmbedded(scenarios: ReadonlyMap<number, readonly Statement[]>): Promise<readonly string[]> {
+    const address = this.#address('follower')
+    const open = (seed: number): EmbeddedClient =>
+      new EmbeddedClient({
+        url: `file:${join(this.#components.cluster.directory, `embedded-${seed}.db`)}`,
+        syncUrl: `${address.url}/db/${this.database}/`,
+        authToken: address.key,
+        intMode: 'bigint',
+      })
+    const faults: string[] = []
+    let client: EmbeddedClient | undefined
+    for (const [seed, statements] of scenarios) {
+      await eventually(`${this.database} is emptied`, () => this.#empty(false), { everyMs: 500 })
+      client ??= open(seed)
+      const fault = await playEmbedded(statements, client, address)
+      if (fault === undefined) continue
+      faults.push(`seed ${seed}: ${fault}`)
+      // Its file may be ruined.
+      await client.kill()
+      client = undefined
+    }
+    await client?.kill()
+    return faults
   }
 
   /** The different hashes of the replicas, before and after a sleep. Equal replicas have one. It then drops the kept rows. */

@@ -20,6 +20,8 @@ export class SyncProxy {
   interruption: Interruption | undefined
   /** The work of the last interruption. */
   work: Promise<unknown> | undefined
+  /** The bytes of all responses with pages. */
+  pageBytes = 0
   readonly #server = createServer({ keepAliveTimeout: 0 }, (incoming, outgoing) => {
     void this.#pass(incoming, outgoing).catch(() => outgoing.destroy())
   })
@@ -38,9 +40,11 @@ export class SyncProxy {
     const { method, headers, url: path } = incoming
     const onward = incoming.pipe(request(this.target, { method, headers, path })).on('error', () => outgoing.destroy())
     const [response] = (await once(onward, 'response')) as [IncomingMessage]
+    const length = Number(response.headers['content-length'])
     outgoing.writeHead(response.statusCode ?? 502, response.headers)
+    if (response.headers['content-type'] === 'application/octet-stream') this.pageBytes += length
     const planned = response.headers['content-type'] === 'application/octet-stream' ? this.interruption : undefined
-    let leftBytes = planned ? Math.floor(planned.share * Number(response.headers['content-length'])) : -1
+    let leftBytes = planned ? Math.floor(planned.share * length) : -1
     for await (const chunk of response as AsyncIterable<Buffer>) {
       if (planned === undefined || leftBytes < 0 || leftBytes >= chunk.length) outgoing.write(chunk)
       else {
