@@ -9,6 +9,7 @@ import { rewriteArrow, rewriteLike } from './dialect/operators.js'
 import { type Position, positionsOf } from './dialect/positions.js'
 import { MAY_DIFFER, shapeOf } from './dialect/quick-tests.js'
 import { type Evaluate, Statement } from './dialect/statement.js'
+import { UUID_CONVERSION } from './dialect/uuids.js'
 import { quoteIdentifier } from './identifier.js'
 import { child, descendants, type Node, type NodeKind, operandsOf } from './syntax/node.js'
 import { parse, tryParse } from './syntax/parse.js'
@@ -92,8 +93,9 @@ const translate = (statement: Statement, found: Expression, position: Position):
   // A client never enforces a CHECK, and tools compare its text. So that keeps all that the client can run.
   const isCheckedMath = position.node.kind === 'check' && MATH_FUNCTION.test(name)
   const isComputed = position.node.kind === 'generated' || position.node.kind === 'indexKey'
+  const isNew = /^i?if$/.test(name) || UUID_CONVERSION.test(name)
   try {
-    if (kind === 'call' && (isComputed || isCheckedMath || /^i?if$/.test(name))) rewriteCall(statement, found, position)
+    if (kind === 'call' && (isComputed || isCheckedMath || isNew)) rewriteCall(statement, found, position)
     else if (kind === 'operation' && isComputed && name.startsWith('->')) rewriteArrow(statement, found, position)
     else if (kind === 'operation' && isComputed && /LIKE|GLOB/.test(name)) rewriteLike(statement, found, position)
     else if (kind === 'result' && rewrites.touches(found))

@@ -1,5 +1,6 @@
 // Names that only dbcluster's own packages use. Any release may change them.
 
+export { clientDefinition, type Unloadable } from './client-definition.js'
 export { checkLosses, followLosses, type Loss, mayBeMended } from './determinism/dropped-references.js'
 export {
   CREATE_POOL,
@@ -11,7 +12,6 @@ export {
   requirePool,
   usesPool,
 } from './determinism/pool.js'
-export { clientDefinition, type Unloadable } from './client-definition.js'
 export { preparedStatement } from './determinism/prepared-statement.js'
 export { UUID_FUNCTIONS } from './determinism/volatile-names.js'
 export { canonicalTables, isSystemTable, plannerWithin, schemaCheckOf, type TableKinds } from './narrow.js'

@@ -434,6 +434,24 @@ describe('@libsql/client', () => {
     await run('DROP VIEW named', 'DROP TABLE x')
   })
 
+  test('reads definitions with UUIDs and random values, but not their pool', async () => {
+    await using replica = embedded('uuids.db', '')
+    const trigger =
+      'CREATE TRIGGER tag AFTER INSERT ON u BEGIN UPDATE u SET tag = uuid4() || random() WHERE id = new.id; END'
+    await run(
+      'CREATE TABLE u (id DEFAULT (uuid7()) CHECK (uuid7_timestamp_ms(id) > 0), tag DEFAULT (gen_random_uuid()), ms AS (uuid7_timestamp_ms(id)))',
+      'CREATE INDEX by_bytes ON u (uuid_str(uuid_blob(id)))',
+      'CREATE VIEW times AS SELECT uuid7_timestamp_ms(id) FROM u',
+      trigger,
+    )
+    await replica.execute('INSERT INTO u DEFAULT VALUES')
+    expect(await replica.execute('SELECT ms = "uuid7_timestamp_ms(id)", ms > 1e12 FROM u, times')).toEqual([[1, 1]])
+    expect(await replica.execute('SELECT * FROM pragma_integrity_check')).toEqual([['ok']])
+    const shown = "SELECT sql FROM sqlite_schema WHERE name = 'tag' OR sql LIKE '%dbcluster%'"
+    expect(await replica.execute(shown)).toEqual([[trigger]])
+    await run('DROP VIEW times', 'DROP TABLE u')
+  })
+
   test('learns that it has dropped the named arguments of a write', async () => {
     await using replica = embedded('named.db', '')
     await replica.execute('CREATE TABLE named (a)')
