@@ -104,7 +104,7 @@ test(
     }
     const ofLane = ({ database }: Lane) => new Map([...scenarios].filter(([seed]) => databaseOf(seed) === database))
     const faults = (await Promise.all(lanes.map((lane) => lane.playEmbedded(ofLane(lane))))).flat()
-    process.stdout.write([`${scenarios.size} scenarios, ${faults.length} with a fault\n`, ...faults].join('\n'))
+    process.stdout.write(`${scenarios.size} scenarios, ${faults.length} with a fault\n`)
     expect(faults.map((fault) => fault.split('\n')[0])).toEqual([])
   },
   LIMIT_MS,

@@ -4,8 +4,8 @@ import { libsqlConnection } from './libsql-connection.js'
 import { bindStatement, isFailure, type Result, type Statement, showStatement, visible } from './statement.js'
 
 const DEFINITION = /^(?:CREATE|ALTER|DROP)/
-/** Errors of the file or of a sync. Any other error is that of the statement, or a limit of the client's SQLite. */
-const RUINED = /malformed database|disk image|sync failed|WalConflict|process of the client/i
+/** Errors of the file or of a sync. Any other error is that of the statement, or a limit of the client, which even ends at a text that is not UTF-8. */
+const RUINED = /malformed database|disk image|sync failed|WalConflict/i
 const OBJECTS = "SELECT type, name FROM sqlite_schema WHERE name <> 'kept' ORDER BY name"
 
 type Ask = (sql: string) => Promise<Result | undefined>

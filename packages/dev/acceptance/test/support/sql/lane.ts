@@ -59,7 +59,7 @@ export class Lane {
     }
   }
 
-  /** Plays scenarios through one embedded replica. @returns the faults, each with its seed */
+  /** Plays scenarios through one embedded replica. It prints each fault at once. @returns the faults */
   async playEmbedded(scenarios: ReadonlyMap<number, readonly Statement[]>): Promise<readonly string[]> {
     const address = this.#address('follower')
     const open = (seed: number): EmbeddedClient =>
@@ -77,6 +77,7 @@ export class Lane {
       const fault = await playEmbedded(statements, client, address)
       if (fault === undefined) continue
       faults.push(`seed ${seed}: ${fault}`)
+      process.stdout.write(`${faults.at(-1)}\n`)
       // Its file may be ruined.
       await client.kill()
       client = undefined
