@@ -219,6 +219,7 @@ describe('an embedded replica', () => {
     const usual = client
     client = open('notes', { url: await proxy.listen() })
     try {
+      await write(0)
       await expectLast()
       for (const restart of [restartSource, restartSource, restartAll]) {
         const before = proxy.pageBytes

@@ -58,7 +58,7 @@ const judge = async (client: EmbeddedClient, ask: Ask): Promise<void> => {
     if (names === undefined) continue
     // A view is a query of the client, which can lack one of its functions, and takes no text in double quotes.
     const local = await client.execute(columns).catch((error: Error) => {
-      if (type === 'view' && /no such function|no such column: no column/.test(error.message)) return names
+      if (type === 'view' && /no such function|no such column: no(?:w| column)/.test(error.message)) return names
       throw error
     })
     compare(columns, local, names)
