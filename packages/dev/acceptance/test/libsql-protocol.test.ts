@@ -417,11 +417,13 @@ describe('@libsql/client', () => {
       "'[4]' ->> -1",
     ]
     await run(
-      `CREATE TABLE x (n CHECK (ceil(n) < pow(2, 9)), s VARCHAR(1_000), function, language, ${computed.map((one, at) => `c${at} AS (${one})`)})`,
+      `CREATE TABLE x (n CHECK (ceil(n) < pow(2, 9)), function, language, ${computed.map((one, at) => `c${at} AS (${one})`)})`,
       'CREATE INDEX by_sign ON x (sign(n), ceiling(n)) WHERE floor(n) < pi()',
       'CREATE VIEW named AS SELECT 1_000, if(n > 0, 1) FROM x',
       "INSERT INTO x (n) VALUES (2.5), (-2.5), (0), (-7), ('3'), ('three'), (x'31'), (NULL)",
     )
+    // A newer rqlited refuses this type itself.
+    await send([execute('ALTER TABLE x ADD COLUMN s VARCHAR(1_000)'), CLOSE])
     const all = `SELECT ${computed.map((_, at) => `typeof(c${at}) || printf('%.9f', c${at})`).join(' || ')} FROM x ORDER BY rowid`
     const expected = await Promise.all(
       [0, 1, 2, 3, 4, 5, 6, 7].map(async (at) => (await run(`${all} LIMIT 1 OFFSET ${at}`))[0]?.response?.result?.rows),
