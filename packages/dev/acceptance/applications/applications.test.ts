@@ -24,6 +24,7 @@ const TOOLCHAINS: Readonly<Record<string, readonly Command[]>> = {
 const FOLDER = join(REPOSITORY, 'packages/dev/acceptance/applications')
 const APPLICATIONS = readdirSync(FOLDER, { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? one.name : []))
 const LIMIT_MS = 15 * 60_000
+const NO_TELEMETRY = { DO_NOT_TRACK: '1', BETTER_AUTH_TELEMETRY: '0', npm_config_update_notifier: 'false' }
 
 let cluster: TestCluster
 beforeAll(async () => {
@@ -36,11 +37,13 @@ test.each(APPLICATIONS)(
   async (name) => {
     const cwd = join(cluster.directory, `application-${name}`)
     cpSync(join(FOLDER, name), cwd, { recursive: true })
+    cpSync(join(FOLDER, 'compare.js'), join(cwd, 'compare.js'))
     const [, commands] = Object.entries(TOOLCHAINS).find(([file]) => existsSync(join(cwd, file))) ?? []
     if (commands === undefined) throw new Error(`${name} has none of ${Object.keys(TOOLCHAINS).join(', ')}`)
     await cluster.ask(0, { op: 'open', database: name })
     const follower = nodeAt(cluster, ((await leaderOf(cluster, 0, name)) + 1) % cluster.nodes.length)
-    const env = { ...process.env, DATABASE_URL: `${follower.url}/db/${name}/`, DATABASE_TOKEN: cluster.key }
+    const database = { DATABASE_URL: `${follower.url}/db/${name}/`, DATABASE_TOKEN: cluster.key }
+    const env = { ...process.env, ...NO_TELEMETRY, ...database }
     for (const [program, ...args] of commands) {
       const [status] = await once(spawn(program, args, { cwd, env, stdio: 'inherit', timeout: LIMIT_MS }), 'exit')
       if (status !== 0) throw new Error(`${program} ${args.join(' ')} ended with ${status}`)
