@@ -66,9 +66,8 @@ export const contentOf = async (config, random) => {
     tables[name] = table.rows.map((row) => JSON.stringify(comparable({ ...row }, random))).sort()
   }
   db.close()
-  // The native client prints each definition but a table's again, with its own case and white space.
-  const textOf = ({ type, sql }) => (type === 'table' ? sql : sql.replace(/\s/g, '').toLowerCase())
-  return { schema: rows.map((row) => [row.name, textOf(row)]), tables }
+  // The native client prints many statements again, with its own case and white space.
+  return { schema: rows.map(({ name, sql }) => [name, sql.replace(/\s/g, '').toLowerCase()]), tables }
 }
 
 /** @returns a plain copy, in which the values of the clock and random values keep only their form */
