@@ -290,12 +290,7 @@ export class QueryService {
     if (this.#draining)
       throw new DbClusterError('SHUTTING_DOWN', 'this node is stopping', { hint: 'send the request to another node' })
     if (this.#inFlight - this.live.waiting <= IN_PROGRESS_MAX) return
-    throw new DbClusterError(
-      'OVERLOADED',
-      `this node has ${IN_PROGRESS_MAX} requests in progress, which is its limit`,
-      {
-        hint: 'send it again in a moment, or to another node',
-      },
-    )
+    const message = `this node has ${IN_PROGRESS_MAX} requests in progress, which is its limit`
+    throw new DbClusterError('OVERLOADED', message, { hint: 'send it again in a moment, or to another node' })
   }
 }
