@@ -64,6 +64,17 @@ export const describeLostChildren = (world: () => World): void => {
       await expect(jars()).rejects.toMatchObject({ message: expect.stringContaining('no such table') })
     })
 
+    test('may drop a parent and its children, and create them anew', async () => {
+      await send(['DROP TABLE racks', 'DROP TABLE jars', ...SCHEMA.slice(0, 2)])
+      expect(await jars()).toBe(0)
+    })
+
+    test('is refused if it copies the emptied table through a view', async () => {
+      await whole(['CREATE VIEW all_jars AS SELECT * FROM jars'])
+      const copying = send(['DROP TABLE racks', 'CREATE TABLE pots AS SELECT * FROM all_jars', 'DROP TABLE jars'])
+      await expect(copying.finally(() => whole(['DROP VIEW all_jars']))).rejects.toMatchObject(refusal('2 of jars'))
+    })
+
     test.each([
       ['keeps no children', REBUILD, '2 of jars'],
       ['restores some', [...RESTORED, 'DELETE FROM jars WHERE id = 2'], '1 of jars'],

@@ -18,8 +18,8 @@ export interface Loss {
   /** The table that has the key, in lower case. */
   readonly table: string
   readonly columns: readonly string[]
-  /** Whether a later statement may have passed the loss on, for example to a copy of the table. */
-  readonly isUsed: boolean
+  /** `used` if a later statement may have passed the loss on, for example to a copy. `dropped` if the table was dropped before that. */
+  readonly state: 'unread' | 'used' | 'dropped'
 }
 
 /** A query that fails if a statement would change rows of other tables; undefined if it can change none. */
@@ -43,8 +43,7 @@ export const followLosses = (
   plan: StatementPlan,
   schema: KnownSchema,
 ): { readonly losses: readonly Loss[]; readonly before: readonly string[] } => {
-  const names = earlier.length === 0 || plan.verb.startsWith('DROP') ? [] : namesIn(plan)
-  const known = earlier.map((loss) => (names.includes(loss.table) ? { ...loss, isUsed: true } : loss))
+  const known = lossesAfter(earlier, plan, schema)
   const children = childrenOf(plan, schema)
   if (children.length === 0) return { losses: known, before: [] }
   const changes = `EXISTS(SELECT 1 FROM(${countsOf(children).join(' UNION ALL ')})WHERE n>0)`
@@ -59,14 +58,26 @@ export const followLosses = (
   return { losses: [...known, ...losses], before: [...(known.length === 0 ? first : []), ...notes] }
 }
 
+const lossesAfter = (losses: readonly Loss[], plan: StatementPlan, schema: KnownSchema): readonly Loss[] => {
+  const names = new Set(losses.length === 0 || plan.verb.startsWith('DROP') ? [] : namesIn(plan))
+  const dropped = plan.verb === 'DROP TABLE' && !plan.explain ? asciiLower(plan.target ?? '') : undefined
+  // A view may show any table.
+  const namesView = schema.definitions?.some(({ type, name }) => type === 'view' && names.has(asciiLower(name)))
+  return losses.map((loss) => {
+    if (loss.state !== 'unread') return loss
+    if (loss.table === dropped) return { ...loss, state: 'dropped' }
+    return namesView === true || names.has(loss.table) ? { ...loss, state: 'used' } : loss
+  })
+}
+
 /**
- * A query for the end of a transaction. It fails unless each table that has lost rows is gone, or has as many rows for each parent as before.
+ * A query for the end of a transaction. It fails unless each table that has lost rows was dropped unread, or has as many rows for each parent as before.
  * @param schema at the end
  */
 export const checkLosses = (losses: readonly Loss[], schema: KnownSchema): string | undefined => {
   const counts = losses.flatMap((loss, at) => {
+    if (loss.state === 'dropped') return []
     const table = schema.get(loss.table)
-    if (table === undefined && !loss.isUsed) return []
     const hasKey = table !== undefined && loss.columns.every((name) => table.types?.has(asciiLower(name)) !== false)
     const now = hasKey ? countsByKey(loss) : 'SELECT NULL AS key,0 AS n'
     const both = `temp.${COUNTS} AS a LEFT JOIN(${now})AS b USING(key)WHERE loss=${at}`
@@ -88,7 +99,7 @@ const keysTo = (parent: string, schema: KnownSchema): readonly Loss[] =>
   [...schema].flatMap(([table, { references }]) =>
     references
       .filter(({ to }) => to === parent && table !== parent)
-      .map(({ columns }) => ({ table, columns, isUsed: false })),
+      .map(({ columns }) => ({ table, columns, state: 'unread' as const })),
   )
 
 const withDescendants = (children: readonly Loss[], schema: KnownSchema): readonly Loss[] => {
