@@ -35,7 +35,8 @@ export const untilFailure = async (
     const { at, error } = refusalIn(thrown)
     return [...statements.slice(0, at).map(() => DONE), { error }]
   })
-  if (outcomes === undefined) return untilFailure(connection, statements.slice(0, statements.length >> 1))
+  if (outcomes === undefined || isOfLostRows(outcomes[statements.length - 1]))
+    return untilFailure(connection, statements.slice(0, statements.length >> 1))
   const last = outcomes.at(-1)
   if (last === undefined || !hasFailed(last)) return outcomes
   const at = outcomes.length - 1
@@ -50,6 +51,13 @@ export const untilFailure = async (
 /** A deferred foreign key fails the commit. The error does not say which statement is at fault. */
 const isOfCommit = (thrown: unknown): boolean =>
   isDbClusterError(thrown) && thrown.code === 'SQLITE_CONSTRAINT_FOREIGNKEY' && thrown.statementIndex === undefined
+
+/** A node may judge a DROP TABLE at the end of the transaction. The last statement then fails in its place. */
+const isOfLostRows = (last: Outcome | undefined): boolean =>
+  last !== undefined &&
+  hasFailed(last) &&
+  last.error.code === 'SQLITE_CONSTRAINT_FOREIGNKEY' &&
+  last.error.message.startsWith('DROP TABLE')
 
 /** A node runs nothing of a request in which it refuses one statement. @throws any other error */
 const refusalIn = (thrown: unknown): { readonly at: number; readonly error: DbClusterError } => {

@@ -168,6 +168,18 @@ describe.each([
     expect(await each('SELECT p FROM d')).toEqual(['1 1'])
   })
 
+  test('blames no other statement of a script for the rows that a DROP TABLE loses', async () => {
+    const together = executor.together.bind(executor)
+    const error = new DbClusterError('SQLITE_CONSTRAINT_FOREIGNKEY', 'DROP TABLE would also delete rows: 1 of c')
+    // A node judges the loss after the last statement.
+    executor.together = async (statements, foreignKeys) =>
+      statements.some(({ sql }) => sql.includes('DROP')) && statements.at(-1)?.sql.includes('DELETE')
+        ? [...statements.slice(1).map(() => ({ rowsAffected: 0, lastInsertId: 0 })), { error }]
+        : together(statements, foreignKeys)
+    expect(await script([...REBUILD, 'INSERT INTO c VALUES (1)', 'DELETE FROM c'].join(';'))).toBe('')
+    expect(await each(COUNTS)).toEqual(['0,3'])
+  })
+
   test('refuses writes in a transaction of the mode read', async () => {
     const refused = expect.stringMatching(/^SQLITE_READONLY/)
     expect(await script('BEGIN TRANSACTION READONLY; SELECT 1; DELETE FROM c; COMMIT')).toEqual(refused)
