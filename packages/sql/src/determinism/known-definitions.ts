@@ -7,7 +7,7 @@ import { Source } from '../syntax/source.js'
 import { asStored, withAddedColumn } from '../syntax/stored-text.js'
 import { alterationOf, tableUnder } from '../syntax/table-definition.js'
 import type { Tree } from '../syntax/tree.js'
-import { type KnownSchema, tablesAfter, withDefinitions } from './known-schema.js'
+import { type KnownSchema, ROWID_NAMES, tablesAfter, withDefinitions } from './known-schema.js'
 import { otherTriggersSql } from './marker.js'
 import type { SchemaRow } from './schema-row.js'
 import { storedTrigger } from './stored-trigger.js'
@@ -107,7 +107,8 @@ const changedTable = ({ kind, verb, target, sql }: StatementPlan): string | unde
   if (verb !== 'ALTER TABLE') return /^CREATE (?:TABLE|VIEW|VIRTUAL)/.test(verb) ? asciiLower(target) : undefined
   const tree = parse(sql)
   const { action, to } = alterationOf(tree)
-  if (action === 'renameColumn') return undefined
+  // Under a name of the rowid, a column hides the key by which triggers tell rows apart.
+  if (action === 'renameColumn' && !ROWID_NAMES.includes(tree.nameOf(to))) return undefined
   return action === 'renameTable' ? tree.nameOf(to) : asciiLower(target)
 }
 

@@ -118,8 +118,8 @@ const rowKey = (scopes: Scopes, update: Node): string => {
   const [table] = scopes.tablesOf(update)
   const columns = keyOf(scopes.schema, table ?? { name: '', alias: '' })
   if (scopes.schema.get(table?.name ?? '')?.key === undefined) return columns.join()
-  // A text may hold U+0000, where quote() would cut it.
-  return `(${columns.map((column) => `iif(typeof(${column})='text',hex(${column}),quote(${column}))`).join("||' '||")})`
+  // A text may hold U+0000, where quote() would cut it. Its prefix tells its digits from a number.
+  return `(${columns.map((column) => `iif(typeof(${column})='text','t'||hex(${column}),quote(${column}))`).join("||' '||")})`
 }
 
 /**

@@ -65,6 +65,18 @@ describe('a random value in a trigger', () => {
     expect(originalDefinition(stored())).toBe(onEvent(body))
   })
 
+  test('differs for a text key and a number with the digits of its bytes', () => {
+    run("DELETE FROM keyed WHERE a IS NOT '1'", 'INSERT INTO keyed (a, b) VALUES (31, 1)')
+    run(onEvent('UPDATE keyed SET etag = random()'), TWO_EVENTS)
+    expect(sqlite.rows(TAGS)).toEqual([[2, 2]])
+  })
+
+  test('differs after a column has got a name of the rowid', () => {
+    run(onEvent('UPDATE pages SET etag = random()'), 'UPDATE pages SET body = 1')
+    run('ALTER TABLE pages RENAME body TO _rowid_', TWO_EVENTS)
+    expect(sqlite.rows(TAGS)).toEqual([[20, 20]])
+  })
+
   test('has the type and the form of its function', () => {
     run(onEvent('INSERT INTO trail (tag) VALUES (random()), (randomblob(3)), (uuid4()), (uuid7())'), TWO_EVENTS)
     expect(sqlite.rows("SELECT iif(typeof(tag) = 'text', tag, typeof(tag)) FROM trail LIMIT 4").flat()).toEqual([
