@@ -2,7 +2,7 @@ import { DRAWN_TABLE, POOL_TABLE } from './determinism/pool-tables.js'
 import { asciiLower, isReservedName } from './identifier.js'
 import { isAllowedPragmaFunction } from './pragmas.js'
 import { refusal } from './refusals.js'
-import { child, type Node } from './syntax/node.js'
+import { child, type Node, operandsOf } from './syntax/node.js'
 import type { Tree } from './syntax/tree.js'
 import { refuseOtherVectors } from './vectors/other-vectors.js'
 
@@ -62,6 +62,7 @@ export const refuseForbiddenNames = (tree: Tree, mayUsePool = false): void => {
       case 'call':
         refuseOtherVectors(tree, node)
         if (FORBIDDEN_FUNCTIONS.has(tree.nameOf(node))) throw forbiddenCall(tree, node)
+        refuseTimeOfUuid(tree, node)
         break
       case 'table':
         refuseOtherVectors(tree, node)
@@ -119,6 +120,13 @@ const refuseForbiddenTable = (tree: Tree, at: number): void => {
   if (!isPragma && !FORBIDDEN_TABLES.has(name)) return
   const hint = `${REACHES_BEYOND}. The name of your own table cannot begin with pragma_ or sqlite_`
   throw refusal('SQL_FORBIDDEN', `${isPragma ? '' : 'the table '}${name} is not allowed`, hint, tree.tokens[at]?.start)
+}
+
+/** The node replaces the whole call, so no SQLite would see its argument. */
+const refuseTimeOfUuid = (tree: Tree, call: Node): void => {
+  if (tree.nameOf(call) !== 'uuid7' || operandsOf(call).length === 0) return
+  const hint = 'uuid7() takes the current time. For another time, generate the UUID in the application'
+  throw refusal('SQL_ERROR', 'wrong number of arguments to function uuid7()', hint, tree.span(call).start)
 }
 
 const REACHES_BEYOND = 'it would reach beyond this database'

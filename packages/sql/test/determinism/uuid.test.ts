@@ -46,6 +46,11 @@ describe('uuid(), which this SQLite lacks as rqlited does,', () => {
     )
   })
 
+  test.each(['INSERT INTO t VALUES (1, uuid7(1000))', 'UPDATE t SET uuid = uuid7(n)'])(
+    'does not ignore a time as its argument: %s',
+    (sql) => expect(() => runRewritten(sqlite, sql)).toThrow('wrong number of arguments to function uuid7()'),
+  )
+
   test('is shown as a default as it was written', () => {
     expect(originalDefinition(String(sqlite.rows('SELECT sql FROM sqlite_schema')))).toBe(TABLE)
   })
