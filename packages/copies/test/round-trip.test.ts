@@ -45,6 +45,35 @@ it('loads a SQLite file in the form that replicas store, and writes it out as it
   expect(workshop.files()).toEqual(['from.sqlite', 'loaded.sqlite', 'out.sqlite'])
 })
 
+it('loads and writes out columns and indexes that convert UUIDs', async () => {
+  const { copies, signal } = workshop
+  const [text, copy, file] = [workshop.path('from.sql'), workshop.path('loaded.sqlite'), workshop.path('out.sqlite')]
+  const id = '018bcfe5-687b-7000-8000-000000000000'
+  writeFileSync(
+    text,
+    `CREATE TABLE t (id, shown AS (uuid_str(id)) NOT NULL, bytes AS (uuid_blob(id)) STORED);
+    CREATE INDEX by_time ON t (uuid7_timestamp_ms(id)); INSERT INTO t VALUES ('${id}');`,
+  )
+  await copies.loadCopy({ from: text, to: copy }, { signal })
+  await copies.writeOut({ copy, to: file, format: 'sqlite' }, { signal })
+  await copies.loadCopy({ from: file, to: workshop.path('again.sqlite') }, { signal })
+  expect(
+    workshop.rows('again.sqlite', "SELECT shown FROM t, pragma_integrity_check WHERE integrity_check = 'ok'"),
+  ).toEqual([[id]])
+})
+
+it('writes out a size that was given with an underscore in a form that SQLite reads', async () => {
+  const { copies, signal } = workshop
+  const copy = workshop.database(
+    'stored.sqlite',
+    'CREATE TABLE t (a VARCHAR(/*dbcluster 1 1_000*/1000), b DEFAULT 1_0)',
+  )
+  await copies.writeOut({ copy, to: workshop.path('out.sqlite'), format: 'sqlite' }, { signal })
+  expect(workshop.rows('out.sqlite', 'SELECT sql FROM sqlite_schema')).toEqual([
+    ['CREATE TABLE t (a VARCHAR(1000), b DEFAULT 1_0)'],
+  ])
+})
+
 it('loads a view with the current time, and writes it out as it was written', async () => {
   const { copies, signal } = workshop
   const view = "CREATE VIEW dated AS SELECT name, date('now') > '2020' AS late FROM users"

@@ -1,12 +1,12 @@
 import { renameSync } from 'node:fs'
-import { isOlder, isVectorIndex, OLDEST_ENGINE, originalDefinition } from '@dbcluster/sql'
+import { calledFunctions, isOlder, isVectorIndex, OLDEST_ENGINE, originalDefinition } from '@dbcluster/sql'
 import { CREATE_POOL, usesPool } from '@dbcluster/sql/internal'
 import type { JobContext, JobResults, Jobs } from '../jobs.js'
-import { openDatabase } from '../open-database.js'
+import { type Database, openDatabase } from '../open-database.js'
 import { importedApplicationId, keepApplicationId } from '../schema/application-id.js'
 import { computedIndexes, computedIndexesOf } from '../schema/computed-indexes.js'
 import { dropInternalTables } from '../schema/internal-tables.js'
-import { replaceTexts, schemaObjects } from '../schema/schema-objects.js'
+import { replaceTexts, type SchemaObject, schemaObjects } from '../schema/schema-objects.js'
 import { storedSchema } from '../schema/stored-schema.js'
 import { storeVectorIndexes } from '../schema/vector-indexes.js'
 import { sqlSource } from '../text/sql-source.js'
@@ -48,6 +48,7 @@ export const loadCopy = (
   stored.notes.forEach(onNote)
   const objects = loaded.filter(({ sql }) => !isVectorIndex(sql))
   const texts = stored.texts.filter((_, at) => !isVectorIndex(loaded[at]?.sql ?? ''))
+  storeUuidCallers(database, objects, texts)
   const stale = mendOrRefuseDamage(database, onNote)
   const orphans = orphanRows(database, onNote)
   const found = countRows(database)
@@ -75,4 +76,16 @@ export const loadCopy = (
     ...(orphans.length > 0 && { orphans }),
     ...(notes.length > 0 && { notes }),
   }
+}
+
+/** The checks compute indexes and generated columns, on a connection without libSQL's functions. The stored form needs none. */
+const storeUuidCallers = (database: Database, objects: readonly SchemaObject[], texts: readonly string[]): void => {
+  const callsUuid = (sql: string): boolean => calledFunctions(sql).some((name) => name.startsWith('uuid'))
+  database.enableDefensive(false)
+  replaceTexts(
+    database,
+    objects,
+    objects.map(({ type, sql }, at) => (/^(?:table|index)$/.test(type) && callsUuid(sql) ? (texts[at] ?? sql) : sql)),
+  )
+  database.enableDefensive(true)
 }

@@ -1,3 +1,4 @@
+import { addLibsqlFunctions } from '@dbcluster/reader'
 import { rebuildIndexes } from '../load/check-for-rqlited.js'
 import { openDatabase } from '../open-database.js'
 import { ownersApplicationId } from '../schema/application-id.js'
@@ -12,6 +13,8 @@ export const writeSqliteFile = (copy: string, to: string): void => {
   from.prepare('VACUUM INTO ?').run(to)
   from.close()
   const written = openDatabase(to, { defensive: false })
+  // The original text of an index or a generated column may call them.
+  addLibsqlFunctions(written)
   written.exec(`PRAGMA application_id=${ownersApplicationId(written)}`)
   dropOwnTables(written)
   const objects = schemaObjects(written)
