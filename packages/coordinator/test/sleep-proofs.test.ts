@@ -150,7 +150,8 @@ describe('a question', () => {
     cluster.pass(500)
     expect(answerTo('NodeA', asked)).toBeUndefined()
     ended('NodeB')
-    cluster.pass(100)
+    // The question is repeated after half the time that has passed.
+    cluster.pass(250)
     expect(answerTo('NodeA', asked)).toBe(1)
   })
 
