@@ -89,6 +89,14 @@ describe('a branch', () => {
     expect(readdirSync(world.components.seedsDirectory)).toEqual([])
   })
 
+  test("keeps its branch point if it takes the name of its source's original", async () => {
+    const source = recordOf('app_shop')
+    const branchPoints = [{ database: 'pr', generation: 1, dataVersion: 7 }]
+    begin({ records: [{ ...source, decree: { ...source.decree, branchPoints } }] })
+    await branch()
+    expect(seeds[0]?.branchPoints).toEqual([{ database: 'shop', generation: 1, dataVersion: 0 }])
+  })
+
   test('is made of a database that only its idempotency keys take beyond its size limit', async () => {
     begin({ records: [withSettings('app_shop', { max_size: 70_000 })] })
     await branch()

@@ -41,12 +41,13 @@ export const nextBranchPoints = async (
   const ofLife = from !== undefined && generation >= lifeOf(from) ? branchPointsOf(from) : []
   // An earlier generation of the source may have left its originals in other states.
   const line = generation === from?.decree.generation ? [...ofLife] : ofLife.map(withoutVersion)
-  if (source !== undefined && own && (kind === 'branch' || replaced === undefined))
-    line.push({ database: source, ...own })
   // A copy that returns to the name of its original becomes that original.
   const end = line.findIndex(({ database }) => database === target)
+  if (end >= 0) line.length = end
+  if (source !== undefined && source !== target && own && (kind === 'branch' || replaced === undefined))
+    line.push({ database: source, ...own })
   // A replaced database keeps its labels, which name its originals.
-  const all = [...branchPointsOf(replaced).map(withoutVersion), ...(end < 0 ? line : line.slice(0, end))]
+  const all = [...branchPointsOf(replaced).map(withoutVersion), ...line]
   const last = all.filter((one) => one === all.findLast(({ database }) => database === one.database))
   return last.length === 0 ? {} : { branchPoints: last.slice(-BRANCH_POINTS_MAX) }
 }
