@@ -40,7 +40,7 @@ import {
   toObjects,
   toOutcome,
 } from './results.js'
-import { toNodeSettings, withoutStaleNames } from './spelling.js'
+import { toNodeSettings, withoutStaleNames, withReadValues } from './spelling.js'
 import { type SqlFragment, type SqlInterpolation, sql as sqlTag } from './sql.js'
 import type { SqlInputArgs } from './sql-values.js'
 import { type StatementInput, toStatement, toStatements } from './statements.js'
@@ -204,7 +204,7 @@ export class Database {
 
   /** Its size limit, its timeout, its protection and its labels. */
   async settings(options?: CallOptions): Promise<SettingsResult> {
-    return this.#caller.send({ op: 'settings', database: this.name }, options)
+    return withReadValues(await this.#caller.send({ op: 'settings', database: this.name }, options))
   }
 
   /**
@@ -215,7 +215,8 @@ export class Database {
   async changeSettings(change: SettingsChange, options?: CallOptions): Promise<SettingsResult> {
     const fields = toNodeSettings(await withoutStaleNames(change, () => this.settings(options)))
     // The result of another database's `settings` must not redirect the change.
-    return this.#caller.sendAsIs({ ...fields, op: 'changeSettings', database: this.name }, options)
+    const operation = { ...fields, op: 'changeSettings', database: this.name } as const
+    return withReadValues(await this.#caller.sendAsIs<'changeSettings'>(operation, options))
   }
 
   /** What the nodes have counted for this database, and its top statements. */

@@ -22,17 +22,37 @@ export const withCamelCase = <T>(result: unknown): T => {
   return copy as T
 }
 
+/** The key of the values that settings had when they were read. A spread copies it, and JSON leaves it out. */
+const AS_READ = Symbol('as read')
+
+/** Lets a later change find out which of its two names a program has changed or removed in a copy of these settings. */
+export const withReadValues = <T extends object>(settings: T): T =>
+  Object.assign(settings, {
+    [AS_READ]: Object.fromEntries(Object.entries(settings).filter(([name]) => name.includes('_'))),
+  })
+
+/** If a program has changed or removed one name of a setting, this removes the other name. */
+const withoutUntouchedNames = (change: SettingsChange): SettingsChange => {
+  const { [AS_READ]: read = {}, ...given }: Record<string, unknown> & { [AS_READ]?: object } = { ...change }
+  for (const [name, value] of Object.entries(read)) {
+    const [untouched, other] = [name, camelCase(name)].filter((one) => given[one] === value)
+    if (untouched !== undefined && other === undefined) delete given[untouched]
+  }
+  return given
+}
+
 /** Settings as the nodes spell them. If a setting has both names, camel case wins. An unknown name stays, so the nodes refuse it. */
 export const toNodeSettings = (change: SettingsChange): SettingsChange => {
   if (typeof change !== 'object' || Array.isArray(change)) return change
   const options = optionNames('changeSettings', {})
-  const others = Object.entries({ ...change }).filter(([name]) => !Object.hasOwn(options, name))
-  return { ...Object.fromEntries(others), ...fieldsFrom('changeSettings', { ...change }) }
+  const given = withoutUntouchedNames(change)
+  const others = Object.entries(given).filter(([name]) => !Object.hasOwn(options, name))
+  return { ...Object.fromEntries(others), ...fieldsFrom('changeSettings', given) }
 }
 
 /**
- * A program may change one name of a setting in a copy of the settings. Then the two names differ, and this removes the one that still has the
- * present value.
+ * Settings that have passed through JSON lack the values that were read. If two names of a setting differ there, this removes the one that
+ * still has the present value.
  * @param read gets the present settings. It is called only if two names differ
  */
 export const withoutStaleNames = async (
@@ -42,7 +62,7 @@ export const withoutStaleNames = async (
   const given: Readonly<Record<string, unknown>> = { ...change }
   const twice = Object.keys(given).filter((name) => name.includes('_') && camelCase(name) in given)
   const differing = twice.filter((name) => given[name] !== undefined && given[name] !== given[camelCase(name)])
-  if (differing.length === 0) return change
+  if (differing.length === 0 || AS_READ in given) return change
   const present: Readonly<Record<string, unknown>> = { ...(await read()) }
   const stale = differing.map(camelCase).filter((name) => given[name] === present[name])
   return Object.fromEntries(Object.entries(given).filter(([name]) => !stale.includes(name)))

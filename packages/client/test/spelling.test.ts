@@ -24,11 +24,31 @@ test('a result has both spellings at any depth, also in a copy and in JSON', asy
 test.each(['maxSize', 'max_size'])('a setting that is changed as %s in a result or its copy is sent', async (name) => {
   const sent: Operation[] = []
   const db = await clientThatGets({ max_size: 1 }, sent).database('a')
-  for (const settings of [await db.settings(), { ...(await db.settings()) }]) {
+  for (const settings of [await db.settings(), { ...(await db.settings()) }, structuredClone(await db.settings())]) {
     await db.changeSettings(Object.assign(settings, { [name]: 2 }))
     expect(sent.at(-1)).toEqual({ op: 'changeSettings', database: 'a', max_size: 2 })
   }
 })
+
+test.each(['expires_at', 'expiresAt'] as const)(
+  'a copy of the settings gives another database no expiry if %s is unset or left out',
+  async (name) => {
+    const read = { max_size: 1, expires_at: TIME }
+    const settings = await (await clientThatGets(read).database('a')).settings()
+    const { [name]: _, ...rest } = settings
+    const sent: Operation[] = []
+    for (const [copy, expected] of [
+      [{ ...settings, [name]: null }, { expires_at: null }],
+      [{ ...settings, [name]: undefined }, {}],
+      [rest, {}],
+    ] as const) {
+      const { database } = await clientThatGets({ expires_at: null }, sent).databases.create('b', { settings: copy })
+      expect(sent.at(-1)).toHaveProperty('settings', { max_size: 1, ...expected })
+      await database.changeSettings(copy)
+      expect(sent.at(-1)).toEqual({ op: 'changeSettings', database: 'b', max_size: 1, ...expected })
+    }
+  },
+)
 
 test('a page that a program of an earlier release has built still has the exported type', async () => {
   const page: ListPage<string> = { databases: [], next_cursor: null }
