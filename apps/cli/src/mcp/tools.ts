@@ -102,7 +102,7 @@ const fullTools = (): readonly Tool[] => [
   defineTool('promote', {
     fields: ['database', 'as'],
     advice: 'The call waits until it is done. database is the branch. Nothing is merged, so call compare first.',
-    run: job,
+    run: promote,
   }),
   defineTool('restore', {
     fields: ['database', 'as', 'at', 'before', 'replace'],
@@ -137,6 +137,17 @@ const write = async (call: Call, operation: OperationOf<'transaction'>): Promise
 const job = async (call: Call, operation: OperationOf<JobKind>): Promise<Outcome> => {
   const { phase, reached, tables, rows, original_changed, notes } = await call.job(operation)
   return { data: { phase, reached, tables, rows, original_changed, notes } }
+}
+
+/** The nodes only warn of a name that has passed to another database, and the agent would see that after the promotion. */
+const promote = async (call: Call, operation: OperationOf<'promote'>): Promise<Outcome> => {
+  const { database, as } = operation
+  // A promotion may be the repair of a target that cannot be read.
+  const diff = await call.ask<'diff'>({ op: 'diff', database, from: as }).catch(() => undefined)
+  if (diff?.original_deleted !== true) return job(call, operation)
+  throw new DbClusterError('CONFLICT', `${database} stems from an earlier, deleted database named ${as}`, {
+    hint: `the present ${as} may belong to another customer. If it does not, a person can run \`dbcluster db promote ${database} ${as}\``,
+  })
 }
 
 const originalOf = async (call: Call, database: string): Promise<string> => {

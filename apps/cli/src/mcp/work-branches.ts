@@ -74,6 +74,9 @@ export class WorkBranches {
     const name = this.#nameOf(randomBytes(4).toString('hex'), original)
     const expiresAtMs = Date.now() + this.#init.lifeMs
     await call.job({ ...moment, op: 'branch', database: original, as: name, expiresAtMs })
+    // A past moment may belong to an earlier database of that name.
+    const isPast = Object.keys(moment).length > 0
+    if (isPast && !(await hasOriginal(call, { name, original }))) throw originalEnded({ name, original })
     this.#latest.set(original, name)
     return { name, original }
   }

@@ -202,6 +202,7 @@ test("after another customer has taken a deleted name, nobody takes the earlier 
   await client.databases.create('acme', { from: database, wake: false })
   const { branch } = await brancher.call('write', { database: 'acme', queries: ['INSERT INTO rows VALUES (77)'] })
   const branches = () => client.databases.list({ labels: { branch_of: 'acme' } })
+  const { backup } = await client.backups.create('acme')
   await client.databases.delete('acme')
   expect(await branches()).toEqual([branch.name])
   await client.databases.create('acme', { from: database, wake: false })
@@ -212,6 +213,10 @@ test("after another customer has taken a deleted name, nobody takes the earlier 
   expect((await brancher.call('branch', { database: branch.name })).error.message).toContain('was deleted')
   const read = await brancher.call('query', { database: 'acme', sql: ALL })
   expect([read.branch, read.untrusted_data.rows.flat()]).toEqual([undefined, [1, 2, 3, 4]])
+  const past = await brancher.call('branch', { database: 'acme', at: backup?.taken_at })
+  expect(past).toMatchObject({ error: { message: expect.stringContaining('was deleted') } })
+  const promoted = await (await connect('--mode', 'full')).call('promote', { database: branch.name, as: 'acme' })
+  expect([promoted.error?.code, await rowsAt(cluster, 0, 'acme')]).toEqual(['CONFLICT', [1, 2, 3, 4]])
 
   const place = { directory: cluster.directory, variables: variables() }
   const { stdout, stderr } = await runCommand(place, ['db', 'promote', branch.name, 'acme', '--json'], 'acme\n')
