@@ -2,6 +2,7 @@ import type { InteractResult, Operation, RowsResult, SqlValue } from '@dbcluster
 import { startReplica, type TestReplica } from '@dbcluster/query/test-rqlited'
 import { createWorld, readerWithViews, recordOf, type World } from '@dbcluster/query/test-world'
 import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals'
+import { WriteQueue } from '../src/writes/write-queue.js'
 import { describeTemporaryTables } from './suites/temporary-tables.js'
 
 let rqlited: TestReplica
@@ -345,6 +346,26 @@ describe('no transaction takes what others need', () => {
       }
       expect([seconds, answer]).toMatchObject([60, { error: { code: 'TRANSACTION_NOT_FOUND' } }])
     } finally {
+      jest.useRealTimers()
+    }
+  })
+
+  test.each([
+    { lagMs: 2_500, expected: { ok: true } },
+    { lagMs: 4_000, expected: { error: { code: 'TRANSACTION_NOT_FOUND' } } },
+  ])('one that others wait for outlasts a lag of its node only up to 4 s: $lagMs ms', async ({ lagMs, expected }) => {
+    jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'queueMicrotask', 'hrtime', 'Date', 'performance'] })
+    const now = jest.spyOn(performance, 'now').mockReturnValue(Math.ceil(performance.now()))
+    try {
+      const timed = createWorld({ replicas: { app_users: rqlited.replica }, records: [recordOf('app_users')] })
+      const { transaction = '' } = await timed.result<InteractResult>(interact({ immediate: true }))
+      const isWanted = jest.spyOn(WriteQueue.prototype, 'isWanted', 'get').mockReturnValue(true)
+      now.mockReturnValue(performance.now() + lagMs)
+      jest.advanceTimersByTime(100)
+      isWanted.mockRestore()
+      expect(await timed.ask(interact({ transaction, end: 'commit' }))).toMatchObject(expected)
+    } finally {
+      now.mockRestore()
       jest.useRealTimers()
     }
   })
