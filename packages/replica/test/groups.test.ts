@@ -48,10 +48,14 @@ const fill = () =>
 /** Starts writes behind an open transaction, so that all of them follow its commit in one group. */
 const behindCommit = async (start: () => readonly Promise<unknown>[], beforeCommit = (): void => undefined) => {
   const own = "INSERT INTO t (id, name) VALUES (9, 'own')"
-  const { transaction } = (await node.run(several('interact', [own]))) as InteractResult
+  let { transaction } = (await node.run(several('interact', [own]))) as InteractResult
   const queued = jest.spyOn(node.databases.get('app_users').queue, 'commit')
   const started = start()
-  while (queued.mock.calls.length < started.length) await new Promise(setImmediate)
+  while (queued.mock.calls.length < started.length) {
+    // One write may wait seconds for a new view process, and the others would end an idle transaction meanwhile.
+    await new Promise((resolve) => setTimeout(resolve, 10))
+    transaction = ((await node.run(several('interact', [], { transaction }))) as InteractResult).transaction
+  }
   queued.mockRestore()
   beforeCommit()
   expect(await node.run(several('interact', [], { transaction, end: 'commit' }))).toEqual({ results: [] })
