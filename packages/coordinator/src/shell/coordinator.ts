@@ -206,6 +206,11 @@ export class Coordinator extends DeprecatedMethods {
     return this.#core?.admitted ?? false
   }
 
+  /** @internal Whether this node is a member, and its metadata has matched that of a majority since its start. */
+  get hasCaughtUp(): boolean {
+    return this.admitted && this.#core?.parts.sync.synced === true
+  }
+
   /** The level of the network. This node sends and stores nothing of a higher one. */
   get level(): number {
     return this.#core?.level ?? FIRST_LEVEL
@@ -269,11 +274,8 @@ export class Coordinator extends DeprecatedMethods {
     try {
       message = this.#checker.check(this.#pool.decode(payload))
     } catch (error) {
-      return this.#components.logger.warn('Ignored an invalid message from another node', {
-        from,
-        bytes: payload.length,
-        error: String(error),
-      })
+      const fields = { from, bytes: payload.length, error: String(error) }
+      return this.#components.logger.warn('Ignored an invalid message from another node', fields)
     }
     this.#dispatch({ type: 'messageReceived', from, message })
   }
@@ -290,9 +292,7 @@ export class Coordinator extends DeprecatedMethods {
   }
 
   #onStoreFailed(error: unknown): void {
-    this.#components.logger.error('The metadata store cannot be written: this node stops', {
-      error: String(error),
-    })
+    this.#components.logger.error('The metadata store cannot be written: this node stops', { error: String(error) })
     const failure = toDbClusterError(error)
     this.#refuseCallers(failure)
     this.#components.onStoreFailed?.(failure)

@@ -20,7 +20,7 @@ type Added =
 
 interface GivenCoordinator
   extends WithOptional<
-    Omit<NodeComponents['coordinator'], 'upgradeWait'>,
+    Omit<NodeComponents['coordinator'], 'upgradeWait' | 'hasCaughtUp'>,
     'level' | 'requireLevel' | 'countDatabases' | 'records'
   > {}
 
@@ -77,6 +77,7 @@ export const withDefaults = (given: QueryComponents): NodeComponents => ({
   usage: given.usage ?? { count: ignore, countRequest: ignore },
   coordinator: completed<NodeComponents['coordinator']>(given.coordinator, {
     level: LEVEL,
+    hasCaughtUp: true,
     requireLevel: ignore,
     countDatabases: (app) => given.coordinator.databases(`${app}_`).length,
     records: () => [],

@@ -37,6 +37,7 @@ import { Router } from '../routing/router.js'
 import { PageLogHandOver } from '../sync/hand-over.js'
 import { PageLogs } from '../sync/page-logs.js'
 import { Admission, type Admitted, IN_PROGRESS_MAX } from './admission.js'
+import { CatchingUp } from './catching-up.js'
 import type { QueryNode } from './components.js'
 import { BackupAdvice, refuseDamagedWakes } from './damaged-databases.js'
 import { deadlineOf } from './deadline-of.js'
@@ -87,6 +88,7 @@ export class QueryService {
   readonly #processes: ProcessLeases
   readonly #admission: Admission
   readonly #backupAdvice: BackupAdvice
+  readonly #catchingUp: CatchingUp
   readonly #codec: RequestCodec
   readonly #onIdle: (() => void)[] = []
   #inFlight = 0
@@ -121,6 +123,7 @@ export class QueryService {
     this.pageLogHandOver = new PageLogHandOver(this.#node)
     this.#admission = new Admission(components.admission, () => performance.now())
     this.#backupAdvice = new BackupAdvice(components)
+    this.#catchingUp = new CatchingUp(components)
     refuseDamagedWakes(components)
     this.#processes = new ProcessLeases(this.#node, this.#admission)
     this.#codec = new RequestCodec(components.rawForms)
@@ -130,19 +133,15 @@ export class QueryService {
   /** Like {@link handleClient}, but without encoding, for this node's HTTP API. The caller must pass the result through `withBytes`. */
   answer(from: string, request: ClientRequest): Answering {
     const deadline = deadlineOf(request)
-    return {
-      response: this.#serve({ from, hops: 0, request, deadline }, () =>
-        this.#node.authenticator.authenticate(request.credential),
-      ),
-      cancel: deadline.cancel,
-    }
+    const authenticate = (): Promise<Principal> => this.#catchingUp.authenticate(request.credential)
+    return { response: this.#serve({ from, hops: 0, request, deadline }, authenticate), cancel: deadline.cancel }
   }
 
   /** Handles a request from an application or a gateway, and authenticates its credential. */
   handleClient(incoming: IncomingRequest): Promise<Uint8Array> {
     return this.#handle(incoming, (payload) => {
       const request = this.#codec.fromClient(payload)
-      return { hops: 0, request, principal: this.#node.authenticator.authenticate(request.credential) }
+      return { hops: 0, request, principal: this.#catchingUp.authenticate(request.credential) }
     })
   }
 
@@ -267,7 +266,7 @@ export class QueryService {
       const context = withDatabase(served as RequestContext)
       refuseIfDormant(this.#node, context)
       admitted = this.#admission.enter(context)
-      const { result, meta } = await handle(this.#node, context)
+      const { result, meta } = await this.#catchingUp.run(context, () => handle(this.#node, context))
       const { rate } = admitted
       const durationMs = performance.now() - startedMs
       const reported: ResultMeta = { servedBy: this.#node.network.peerId, durationMs, ...meta }

@@ -107,6 +107,8 @@ export interface WorldInit {
   >
   /** `alone`: each replica reports this node as its only voter, so a lease needs no other node. @default 'alone' */
   readonly leases?: 'alone' | 'withVoters' | 'unconnected'
+  /** How far the node has come since its start. @default it has caught up */
+  readonly progress?: Partial<Record<'admitted' | 'hasCaughtUp', boolean>>
   readonly requireLevel?: (level: number, feature: string) => void
   /** What other nodes answer; an error that it throws is the network's. @default nobody can be reached */
   readonly answer?: Answer
@@ -248,6 +250,7 @@ export const createWorld = (init: WorldInit = {}): World => {
       requireLevel: init.requireLevel ?? (() => undefined),
       countDatabases: (app) => components.coordinator.databases(`${app}_`).length,
       records: () => [],
+      ...init.progress,
     },
     network: {
       peerId: init.peerId ?? HERE,
