@@ -62,15 +62,19 @@ it('loads and writes out columns and indexes that convert UUIDs', async () => {
   ).toEqual([[id]])
 })
 
-it('writes out a size that was given with an underscore in a form that SQLite reads', async () => {
+it.each([
+  ['1_000', '1000'],
+  ['0xa_0', '0xa0'],
+  ['1.0_0', '1.00'],
+])('writes out the size %s in a form that SQLite reads', async (given, plain) => {
   const { copies, signal } = workshop
   const copy = workshop.database(
     'stored.sqlite',
-    'CREATE TABLE t (a VARCHAR(/*dbcluster 1 1_000*/1000), b DEFAULT 1_0)',
+    `CREATE TABLE t (a VARCHAR(/*dbcluster 1 ${given}*/${plain}), b DEFAULT 1_0)`,
   )
   await copies.writeOut({ copy, to: workshop.path('out.sqlite'), format: 'sqlite' }, { signal })
   expect(workshop.rows('out.sqlite', 'SELECT sql FROM sqlite_schema')).toEqual([
-    ['CREATE TABLE t (a VARCHAR(1000), b DEFAULT 1_0)'],
+    [`CREATE TABLE t (a VARCHAR(${plain}), b DEFAULT 1_0)`],
   ])
 })
 

@@ -10,7 +10,7 @@ export const originalDefinition = (sql: string): string =>
 
 /** Nodes accept a type such as `VARCHAR(1_000)`, but no SQLite reads it. It would make an export unreadable. */
 const withPlainSizes = (sql: string): string => {
-  const tree = /[(,][\s+-]*\d+_\d/.test(sql) && /^\s*(?:CREATE|ALTER)\b/i.test(sql) ? tryParse(sql) : undefined
+  const tree = /\b\d\w*_[\da-f]/i.test(sql) && /^\s*(?:CREATE|ALTER)\b/i.test(sql) ? tryParse(sql) : undefined
   if (tree === undefined) return sql
   const numbers = tree
     .all('type')
