@@ -75,6 +75,19 @@ export const describeLostChildren = (world: () => World): void => {
       await expect(copying.finally(() => whole(['DROP VIEW all_jars']))).rejects.toMatchObject(refusal('2 of jars'))
     })
 
+    test('is refused if it copies the emptied table through a trigger', async () => {
+      const copies = 'CREATE TRIGGER copies AFTER INSERT ON saved BEGIN INSERT INTO pots SELECT id FROM jars; END'
+      await whole(['CREATE TABLE saved (n)', 'CREATE TABLE pots (id)', copies])
+      const copying = send(['DROP TABLE racks', 'INSERT INTO saved VALUES (1)', 'DROP TABLE jars'])
+      await expect(copying).rejects.toMatchObject(refusal('2 of jars'))
+    })
+
+    test('may read a view of other tables before it drops the children', async () => {
+      await whole(['CREATE VIEW one AS SELECT 1'])
+      const dropping = send(['DROP TABLE racks', 'SELECT * FROM one', 'DROP TABLE jars'])
+      await expect(dropping.finally(() => whole(['DROP VIEW one']))).resolves.toBeUndefined()
+    })
+
     test.each([
       ['keeps no children', REBUILD, '2 of jars'],
       ['restores some', [...RESTORED, 'DELETE FROM jars WHERE id = 2'], '1 of jars'],

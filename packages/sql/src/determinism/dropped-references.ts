@@ -59,15 +59,24 @@ export const followLosses = (
 }
 
 const lossesAfter = (losses: readonly Loss[], plan: StatementPlan, schema: KnownSchema): readonly Loss[] => {
-  const names = new Set(losses.length === 0 || plan.verb.startsWith('DROP') ? [] : namesIn(plan))
+  const names = losses.length === 0 || plan.verb.startsWith('DROP') ? new Set() : namesReachedBy(plan, schema)
   const dropped = plan.verb === 'DROP TABLE' && !plan.explain ? asciiLower(plan.target ?? '') : undefined
-  // A view may show any table.
-  const namesView = schema.definitions?.some(({ type, name }) => type === 'view' && names.has(asciiLower(name)))
   return losses.map((loss) => {
     if (loss.state !== 'unread') return loss
     if (loss.table === dropped) return { ...loss, state: 'dropped' }
-    return namesView === true || names.has(loss.table) ? { ...loss, state: 'used' } : loss
+    return names.has(loss.table) ? { ...loss, state: 'used' } : loss
   })
+}
+
+/** The names in a statement, in the views that it may read, and in the triggers that it may fire. */
+const namesReachedBy = (plan: StatementPlan, { definitions = [] }: KnownSchema): ReadonlySet<string> => {
+  const indirect = definitions.filter(({ type }) => type === 'view' || (type === 'trigger' && plan.kind === 'write'))
+  const names = new Set(namesIn(plan))
+  for (const name of names) {
+    const reached = indirect.filter(({ table }) => asciiLower(table) === name)
+    for (const inner of reached.flatMap(namesIn)) names.add(inner)
+  }
+  return names
 }
 
 /**
@@ -113,7 +122,7 @@ const withDescendants = (children: readonly Loss[], schema: KnownSchema): readon
   return losses
 }
 
-const namesIn = ({ sql }: StatementPlan): readonly string[] => {
+const namesIn = ({ sql }: { readonly sql: string }): readonly string[] => {
   const source = new Source(sql)
   return source.tokens.map((_, at) => asciiLower(source.unquoted(at)))
 }
