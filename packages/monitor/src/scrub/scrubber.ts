@@ -106,7 +106,8 @@ export class Scrubber {
   /** Does not wait for a visit in progress. The next start repeats it. */
   async stop(): Promise<void> {
     if (!this.#isRunning) return
-    const saved = this.#save()
+    // A dormant node must leave its directory as it was.
+    const saved = this.#since === undefined && this.#requests.length === 0 ? undefined : this.#save()
     this.#isRunning = false
     for (const timer of this.#timers) clearTimeout(timer)
     await saved

@@ -201,3 +201,9 @@ test('a stop does not wait for a visit, and nothing follows it', async () => {
   await pass(WEEK)
   expect([coordinator.visits.length, file.writes, jest.getTimerCount()]).toEqual([1, writes, 0])
 })
+
+test('a node that has not begun to scrub, such as a dormant one, writes no file when it stops', async () => {
+  start(1)
+  await scrubber.stop()
+  expect(file.read()).toBeUndefined()
+})
