@@ -142,8 +142,10 @@ const job = async (call: Call, operation: OperationOf<JobKind>): Promise<Outcome
 /** The nodes only warn of a name that has passed to another database, and the agent would see that after the promotion. */
 const promote = async (call: Call, operation: OperationOf<'promote'>): Promise<Outcome> => {
   const { database, as } = operation
-  // A promotion may be the repair of a target that cannot be read.
-  const diff = await call.ask<'diff'>({ op: 'diff', database, from: as }).catch(() => undefined)
+  const diff = await call.ask<'diff'>({ op: 'diff', database, from: as }).catch((error: unknown) => {
+    // Only a lasting failure lets it go on, because a promotion may be the repair of a damaged target.
+    if (toDbClusterError(error).retryable) throw error
+  })
   if (diff?.original_deleted !== true) return job(call, operation)
   throw new DbClusterError('CONFLICT', `${database} stems from an earlier, deleted database named ${as}`, {
     hint: `the present ${as} may belong to another customer. If it does not, a person can run \`dbcluster db promote ${database} ${as}\``,
