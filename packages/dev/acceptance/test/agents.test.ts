@@ -223,6 +223,8 @@ test("after another customer has taken a deleted name, nobody takes the earlier 
   expect(stdout).toContain('The original was deleted, and another database has its name now')
   expect(stdout).not.toContain('originalChanged')
   expect(stderr).toContain('an earlier database named acme')
+  const { notes } = await client.backups.restore('acme', { at: backup?.taken_at, replace: true })
+  expect(notes).toContainEqual(expect.stringContaining('of an earlier, deleted database'))
 })
 
 test('in the mode full, an agent branches, promotes, writes, and undoes the write', async () => {
