@@ -250,6 +250,7 @@ export const createWorld = (init: WorldInit = {}): World => {
       requireLevel: init.requireLevel ?? (() => undefined),
       countDatabases: (app) => components.coordinator.databases(`${app}_`).length,
       records: () => [],
+      hasCaughtUp: true,
       ...init.progress,
     },
     network: {
