@@ -1,5 +1,6 @@
 /** MikroORM creates a schema, rebuilds a parent table that has children, migrates, and uses its entities. It needs Node.js 22.17. */
 import assert from 'node:assert/strict'
+import { setTimeout as pause } from 'node:timers/promises'
 import { defineEntity, MikroORM, p } from '@mikro-orm/libsql'
 import { Migration, Migrator } from '@mikro-orm/migrations'
 import { compare, refusesRebuild } from './compare.js'
@@ -100,6 +101,8 @@ await compare(
       await orm.migrator.up()
       assert.equal(await orm.schema.getUpdateSchemaSQL(), '')
       see('migrated', await library(em, Author))
+      // The nodes refuse a transaction's cascade for 5 s after the migrator's PRAGMA (docs/libsql.md).
+      if (config.authToken !== undefined) await pause(5_000)
 
       see('upsert', await em.upsert(Author, { email: 'ann@example.com', profile: { city: 'Oslo' } }))
       see('JSON', await em.count(Author, { profile: { city: 'Oslo' } }))
