@@ -45,7 +45,8 @@ export const describeErasure = (of: () => TestCluster, store: string): void =>
     const make = async (database: string, value: string): Promise<void> => {
       const db = await eventually(`${database} is made`, () => admin.database(database))
       await db.transaction(['CREATE TABLE t (v)', { sql: 'INSERT INTO t VALUES (?)', args: [value] }])
-      await admin.backups.create(database)
+      // A backup fails if its node stops leading, as a young leader on a busy machine may.
+      await eventually(`${database} has a backup`, () => admin.backups.create(database))
       await db.execute('UPDATE t SET v = ?', [value])
       await db.history()
       await everywhere(`all nodes know ${database}`, { op: 'settings', database })
