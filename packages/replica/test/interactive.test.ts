@@ -353,7 +353,7 @@ describe('no transaction takes what others need', () => {
   test.each([
     { lagMs: 2_500, expected: { ok: true } },
     { lagMs: 4_000, expected: { error: { code: 'TRANSACTION_NOT_FOUND' } } },
-  ])('one that others wait for outlasts a lag of its node only up to 4 s: $lagMs ms', async ({ lagMs, expected }) => {
+  ])('a node that lags keeps an idle, blocking transaction for at most 4 s: $lagMs ms', async ({ lagMs, expected }) => {
     jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'queueMicrotask', 'hrtime', 'Date', 'performance'] })
     const now = jest.spyOn(performance, 'now').mockReturnValue(Math.ceil(performance.now()))
     try {

@@ -56,7 +56,7 @@ export class CatchingUp {
     } catch (thrown) {
       if (toDbClusterError(thrown).code !== 'DATABASE_NOT_FOUND') throw thrown
       if (!(await deadline.wait(this.#wait()))) throw isBehind('whether the database exists')
-      // A second attempt would create a database anew that was deleted under the first.
+      // If someone deleted the database during the first attempt, a second attempt would create it again.
       if (wasKnown && !isKnown()) throw thrown
       return work()
     }
