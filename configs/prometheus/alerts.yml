@@ -186,6 +186,17 @@ groups:
             Existing databases keep working. Raise `database.max_databases`, add nodes, or delete databases.
           runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#the-network-is-full
 
+      - alert: DbclusterMajorityInOneZone
+        expr: max by (job) (dbcluster_node_databases_in_one_zone) > 0
+        for: 60m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} databases have the majority of their replicas in one zone"
+          description: >-
+            They would stop without that zone. `dbcluster status` names them.
+          runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#a-majority-is-in-one-zone
+
       - alert: DbclusterDatabasesBehind
         expr: max by (job) (dbcluster_node_databases_behind) > 0
         for: 60m

@@ -14,6 +14,7 @@ export const coordinatorInitOf = ({ database, discovery }: NodeConfig) =>
     antiEntropyMs: discovery.antiEntropyIntervalMs,
     healthCheckIntervalMs: discovery.healthCheckIntervalMs,
     replacementGraceMs: database.replacementGraceMs,
+    ...(database.zoneGraceMs !== undefined && { zoneGraceMs: database.zoneGraceMs }),
     replacementsAtOnce: database.replacementsAtOnce,
     balance: database.balance,
     balanceIntervalMs: database.balanceIntervalMs,

@@ -77,6 +77,8 @@ export interface NodeConfig {
     readonly foreignKeys: boolean
     readonly creationTimeoutMs: number
     readonly replacementGraceMs: number
+    /** @internal */
+    readonly zoneGraceMs?: number
     readonly replacementsAtOnce: number
     readonly balance: boolean
     readonly balanceIntervalMs: number
@@ -197,6 +199,7 @@ const toNodeConfig = (file: NodeFile, sources: NodeConfigSources): NodeConfig =>
       foreignKeys: database.foreign_keys,
       creationTimeoutMs: toMilliseconds(database.creation_timeout),
       replacementGraceMs: toMilliseconds(database.replacement_grace),
+      zoneGraceMs: toMilliseconds(database.zone_grace),
       replacementsAtOnce: database.replacements_at_once,
       balance: database.balance,
       balanceIntervalMs: toMilliseconds(database.balance_interval),

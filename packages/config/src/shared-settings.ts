@@ -39,6 +39,7 @@ const SHARED = [
     'foreign_keys',
     'creation_timeout',
     'replacement_grace',
+    'zone_grace',
     'balance',
     'balance_interval',
     'follow_load_after',

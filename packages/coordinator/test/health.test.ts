@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
+import { nodeCondition } from '../src/core/database/placement/repair-facts.js'
 import { INFO, LocalCluster } from './support/local-cluster.js'
 
 const PEERS = ['NodeA', 'NodeB', 'NodeC', 'NodeD']
@@ -66,5 +67,55 @@ describe('a member that is missed', () => {
     expect(seesDead(cluster, 'NodeA', 'NodeD')).toBe(false)
     cluster.pass(20_000)
     expect(seesDead(cluster, 'NodeA', 'NodeD')).toBe(true)
+  })
+})
+
+describe('a zone', () => {
+  const GRACE_MS = 60_000
+
+  /** Five nodes, of which the last two are silent. @param zones a letter for each node; `-` is no zone */
+  const withoutTwo = (zones: string): LocalCluster => {
+    const peers = [...PEERS, 'NodeE']
+    const cluster = LocalCluster.of(peers, { healthCheckIntervalMs: CHECK_MS, zoneGraceMs: GRACE_MS })
+    for (const [at, peerId] of peers.entries())
+      if (zones[at] !== '-')
+        cluster.node(peerId).dispatch({ type: 'selfChanged', info: { ...INFO, zone: zones.charAt(at) } })
+    cluster.run()
+    for (const observer of PEERS.slice(0, 3)) for (const peerId of ['NodeD', 'NodeE']) misses(cluster, observer, peerId)
+    return cluster
+  }
+  const forRepairs = (cluster: LocalCluster, peerId: string): string => {
+    const { core } = cluster.node('NodeA')
+    return nodeCondition({ context: core, health: core.parts.health }, peerId)
+  }
+
+  test('that is silent as a whole is repaired only after its grace, but delays no sleep', () => {
+    const cluster = withoutTwo('xxyzz')
+    cluster.pass(GRACE_MS - CHECK_MS)
+    expect([forRepairs(cluster, 'NodeD'), forRepairs(cluster, 'NodeE')]).toEqual(['away', 'away'])
+    expect(seesDead(cluster, 'NodeA', 'NodeD')).toBe(true)
+    cluster.pass(2 * CHECK_MS)
+    expect([forRepairs(cluster, 'NodeD'), forRepairs(cluster, 'NodeE')]).toEqual(['dead', 'dead'])
+  })
+
+  test.each([
+    ['has a node that answers', 'xyzzz'],
+    ['has one node', 'xxxyz'],
+    ['has no name', 'xxy--'],
+  ])('that %s gets no grace', (_, zones) => {
+    expect(forRepairs(withoutTwo(zones), 'NodeE')).toBe('dead')
+  })
+
+  test('that returns node by node keeps the grace of the others, and the next failure of one node gets none', () => {
+    const cluster = withoutTwo('xxyzz')
+    const answers = (peerId: string): void => {
+      cluster.node('NodeA').dispatch({ type: 'peerChecked', peerId, healthy: true })
+      cluster.run()
+    }
+    answers('NodeD')
+    expect(forRepairs(cluster, 'NodeE')).toBe('away')
+    answers('NodeE')
+    misses(cluster, 'NodeA', 'NodeE')
+    expect(forRepairs(cluster, 'NodeE')).toBe('dead')
   })
 })

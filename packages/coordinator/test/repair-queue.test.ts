@@ -28,6 +28,8 @@ interface Setting {
   readonly placement?: Placement
   /** Nodes that an operator empties. */
   readonly draining?: readonly string[]
+  /** Members of the zone of the first node, which hold nothing. */
+  readonly neighbours?: readonly string[]
   /** @default 1 */
   readonly replacementsAtOnce?: number
   /** @default an hour */
@@ -40,6 +42,7 @@ const start = ({
   room,
   placement,
   draining = [],
+  neighbours = [],
   replacementsAtOnce = 1,
   hibernationTimeoutMs = 3_600_000,
 }: Setting = {}): LocalCluster => {
@@ -54,7 +57,8 @@ const start = ({
     ...(placement === undefined ? {} : { placement }),
   }
   const records = names.map((name): DatabaseRecord => ({ kind: 'database', name, ...about }))
-  for (const peerId of PEERS) {
+  const peers = [...PEERS, ...neighbours]
+  for (const peerId of peers) {
     const assignment = (placement ?? decree).replicas.find((replica) => replica.peerId === peerId)
     const { generation, clusterId } = decree
     const replicas = names.flatMap((name): LocalReplica[] =>
@@ -62,11 +66,13 @@ const start = ({
         ? []
         : [{ name, generation, clusterId, assignment, spawned: true, run: 1, asleep: true }],
     )
-    const memory = { ...EMPTY_MEMORY, roster: rosterOf(PEERS), records, replicas, draining: draining.includes(peerId) }
+    const memory = { ...EMPTY_MEMORY, roster: rosterOf(peers), records, replicas, draining: draining.includes(peerId) }
     const times = { healthCheckIntervalMs: 1_000, repairLookMs: 500, hibernationTimeoutMs, replacementsAtOnce }
-    const node = cluster.add(peerId, memory, times)
+    const node = cluster.add(peerId, memory, { zoneGraceMs: 30_000, ...times })
     node.raft = { ...node.raft, voters: decree.replicas.map(({ raftId }) => raftId), isLeader: peerId === 'NodeC' }
   }
+  for (const peerId of neighbours.length > 0 ? ['NodeA', ...neighbours] : [])
+    cluster.node(peerId).dispatch({ type: 'selfChanged', info: { ...INFO, zone: 'a' } })
   if (room !== undefined) cluster.node('NodeD').dispatch({ type: 'selfChanged', info: { ...INFO, ...room } })
   cluster.run()
   return cluster
@@ -126,6 +132,29 @@ describe('sleeping databases that lost a replica', () => {
     expect(progressOf(cluster, 'NodeB')).toEqual({ waiting: 1, running: 2, stuck: 0, done: 0 })
     cluster.pass(20_000)
     expect(wokenBy(cluster, 'NodeB')).toEqual([...NAMES, 'app_three'])
+  })
+})
+
+describe('sleeping databases with a replica in a silent zone', () => {
+  const withoutZone = (): LocalCluster => {
+    const cluster = start({ names: ['app_one'], neighbours: ['NodeE'] })
+    for (const peerId of ['NodeA', 'NodeE']) cluster.drop(peerId)
+    cluster.pass(20_000)
+    expect(wokenBy(cluster, 'NodeB')).toEqual([])
+    return cluster
+  }
+
+  test('are repaired when the grace of the zone is over', () => {
+    const cluster = withoutZone()
+    cluster.pass(15_000)
+    expect(wokenBy(cluster, 'NodeB')).toEqual(['app_one'])
+  })
+
+  test('are repaired at once when an operator forgets their node', () => {
+    const cluster = withoutZone()
+    cluster.node('NodeB').dispatch({ type: 'asked', askId: 'forget', request: { kind: 'forget', peerId: 'NodeA' } })
+    cluster.pass(3_000)
+    expect(wokenBy(cluster, 'NodeB')).toEqual(['app_one'])
   })
 })
 

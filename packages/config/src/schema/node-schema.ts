@@ -113,6 +113,10 @@ const DatabaseSection = section('The databases that this node creates and hosts.
       'After a node shuts down cleanly, the other nodes wait this long before they replace its replicas. This delay ' +
       'does not apply after a crash.',
   }),
+  zone_grace: duration(0, {
+    default: '30m',
+    description: 'When all nodes of a zone are silent, repairs wait this long. A zone of one node does not count.',
+  }),
   replacements_at_once: integer(1, 100, {
     default: 4,
     description:

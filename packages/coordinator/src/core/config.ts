@@ -37,6 +37,8 @@ const DEFAULTS = {
   healthCheckIntervalMs: 10_000,
   /** How long the network waits for a node after a planned stop, before it replaces the node's replicas. */
   replacementGraceMs: 300_000,
+  /** How long the network waits for the nodes of a zone that is silent as a whole, before it replaces their replicas. */
+  zoneGraceMs: 1_800_000,
   /**
    * Limit of concurrent repairs. It applies separately to the databases that this node wakes for a repair, the replacements that
    * it leads, and the new replicas that it accepts.

@@ -15,6 +15,7 @@ import { countIn, type Member, namesIn, type Situation } from './situation.js'
 import { WRITES_STUCK } from './stuck-writes.js'
 import { WAKES_WAIT } from './wakes-wait.js'
 import { counted, listed, percent } from './words.js'
+import { MAJORITY_IN_ONE_ZONE } from './zone-majority.js'
 
 const MINUTE_MS = 60_000
 /** Longer than the restart of a node's process takes. */
@@ -265,5 +266,6 @@ export const CONDITIONS: readonly Condition[] = [
   RESTORE_TEST_FAILED,
   RESTORE_TEST_LATE,
   NETWORK_ALMOST_FULL,
+  MAJORITY_IN_ONE_ZONE,
   DATABASES_BEHIND,
 ]

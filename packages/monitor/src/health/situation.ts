@@ -107,6 +107,8 @@ export interface Situation {
   readonly behind?: readonly string[]
   /** The databases with a damaged replica, or with replicas that differ. @internal */
   readonly damaged?: readonly DamagedDatabase[]
+  /** The databases whose majority is in one of several zones. @internal */
+  readonly inOneZone?: readonly GroupPart[]
   readonly room?: Room | undefined
   readonly names: NodeNames
 }

@@ -14,6 +14,7 @@ import {
   stuckNodesOf,
   type Vitals,
 } from './situation.js'
+import { groupsInOneZone } from './zone-majority.js'
 
 /** The node reuses the members' reports for this time, so further dashboards add no requests to other nodes. */
 const SHARE_MS = 500
@@ -142,6 +143,7 @@ export class Survey {
         vitals: reports.get(peerId),
       })),
       ...statesOf(databases, up, stuck),
+      inOneZone: groupsInOneZone(databases, nodes, members),
       room: roomOf(nodes, members, replicationFactor),
       names: nodeNames(nodes, members),
     }

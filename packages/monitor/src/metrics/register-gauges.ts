@@ -51,6 +51,8 @@ export interface NodeGauges {
   health(): DatabasesHealth
   /** Databases that lack a migration of their template. @internal */
   behind?(): number
+  /** Databases whose majority is in one of several zones. @internal */
+  inOneZone?(): number
   /** @internal */
   readonly scrub?: ScrubGauges
   /** Replicas on this node that are stuck in a write. */
@@ -224,6 +226,11 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labels: D
     'dbcluster_node_databases_behind',
     'Databases of the network that lack a migration of their template',
     () => gauges.behind?.() ?? 0,
+  )
+  gauge(
+    'dbcluster_node_databases_in_one_zone',
+    'Databases of the network that have the majority of their replicas in one of several zones',
+    () => gauges.inOneZone?.() ?? 0,
   )
   gauge('dbcluster_node_balancing', '1 while the balancer has replicas to move away from this node, else 0', () =>
     Number((gauges.placement?.()?.balancer ?? 'off') !== 'off'),

@@ -3,6 +3,7 @@ import { databaseHealth, toldCondition } from '@dbcluster/metadata'
 import { LEVEL } from '@dbcluster/protocol'
 import { type Census, namesOf } from '../census.js'
 import { roomOf } from '../health/room.js'
+import { groupsInOneZone } from '../health/zone-majority.js'
 import { DATABASE_LABELS_MAX } from '../metrics/database-labels.js'
 import type { DatabasesHealth, NodeGauges } from '../metrics/register-gauges.js'
 import type { Watched } from './part.js'
@@ -42,6 +43,11 @@ export const nodeGauges = ({
   return {
     databases: () => census.size,
     behind: () => census.stamps.behind().length,
+    inOneZone: () => {
+      const members = coordinator.roster?.members.map(({ peerId }) => peerId) ?? []
+      const groups = groupsInOneZone(census.groups(), coordinator.nodes?.() ?? [], members)
+      return groups.reduce((sum, { names }) => sum + names.size, 0)
+    },
     health: () => healthOf({ coordinator, census, network }),
     sizes: async (used = []) =>
       new Map(await Promise.all(measured(used).map(async (name) => [name, await diskBytes(name)] as const))),

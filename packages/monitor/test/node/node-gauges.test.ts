@@ -2,6 +2,7 @@ import type { DatabaseRecord, ReplicaState } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
 import { Census } from '../../src/census.js'
 import { nodeGauges } from '../../src/node/node-gauges.js'
+import { nodeRecord } from '../health/fake-network.js'
 
 const clusterId = 'c'.repeat(32)
 
@@ -42,7 +43,7 @@ const censusOf = (records: readonly DatabaseRecord[]): Census => {
 const gaugesOf = (
   connected: readonly string[],
   failing: readonly string[] = [],
-  { admitted = true, census = censusOf(DATABASES) } = {},
+  { admitted = true, census = censusOf(DATABASES), zones = '' } = {},
 ) =>
   nodeGauges({
     census,
@@ -52,6 +53,7 @@ const gaugesOf = (
     coordinator: {
       admitted,
       level: 2,
+      nodes: () => [...zones].map((zone, at) => nodeRecord('abcd'.charAt(at), { zone })),
       roster: {
         networkId: '0'.repeat(32),
         epoch: 1,
@@ -110,4 +112,8 @@ test('a thousand sleeping databases are one group, and have no size of their own
   census.observe({ ...record('x_elsewhere', asleep), deleted: true })
   expect(Object.fromEntries(gauges.replicas())).toEqual({ active: 2, stopped: 998 })
   expect([gauges.databases(), census.groups().length]).toEqual([1_000, 2])
+})
+
+test('databases with their majority in one zone are counted only where there are several zones', () => {
+  expect(['xxxx', 'xxyz', 'xyzx'].map((zones) => gaugesOf([], [], { zones }).inOneZone?.())).toEqual([0, 2, 0])
 })

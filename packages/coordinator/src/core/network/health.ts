@@ -12,6 +12,8 @@ export class Health extends Part {
   readonly #missedFromMs = new Map<string, number>()
   /** Members that this node has reached since its start. */
   readonly #met = new Set<string>()
+  /** Members that were missed together with their whole zone, and have not answered since. */
+  #lostWithZone = new Set<string>()
   /** The members that do not answer this node, sorted. */
   missed: string[] = []
 
@@ -42,11 +44,38 @@ export class Health extends Part {
     return !this.#isStopping(peerId) || nowMs - (this.#missedFromMs.get(peerId) ?? nowMs) >= config.replacementGraceMs
   }
 
+  /**
+   * Whether repairs still wait for this member, because its whole zone fell silent. A zone usually returns with its disks, and
+   * its replicas would crowd the other zones. The wait outlasts the return of other members, because machines start one by one.
+   */
+  awaitsZone(peerId: string): boolean {
+    const { config, nowMs } = this.context
+    return this.#lostWithZone.has(peerId) && nowMs - (this.#missedFromMs.get(peerId) ?? nowMs) < config.zoneGraceMs
+  }
+
   tick(): void {
     const { members } = this.context
     const before = this.missed
     this.missed = members.map(({ peerId }) => peerId).filter((peerId) => this.#isMissed(peerId))
     for (const { peerId } of members) if (before.includes(peerId) !== this.misses(peerId)) this.#log(peerId)
+    const lost = this.missed.filter((peerId) => this.#lostWithZone.has(peerId) || this.#isZoneSilent(peerId))
+    for (const peerId of lost.filter((one) => !this.#lostWithZone.has(one))) {
+      const about = { node: this.context.labelOf(peerId), zone: this.#zoneOf(peerId) }
+      this.context.log('warn', 'The whole zone of a node is silent, so repairs wait for database.zone_grace', about)
+    }
+    this.#lostWithZone = new Set(lost)
+  }
+
+  /** The silence of a zone with one member is that of one node. Nodes without a zone have nothing known in common. */
+  #isZoneSilent(peerId: string): boolean {
+    const zone = this.#zoneOf(peerId)
+    if (zone === undefined) return false
+    const inZone = this.context.members.filter((member) => this.#zoneOf(member.peerId) === zone)
+    return inZone.length > 1 && inZone.every((member) => this.misses(member.peerId))
+  }
+
+  #zoneOf(peerId: string): string | undefined {
+    return this.context.table.node(peerId)?.info.value.zone
   }
 
   /** A member without a connection is missed after some time, even if this node has not met it since its start. */

@@ -61,7 +61,7 @@ export interface Hosting {
   readonly context: CoreContext
   readonly replicas: LocalReplicas
   readonly places: AwakePlaces
-  readonly health: Pick<Health, 'isDead' | 'misses'>
+  readonly health: Pick<Health, 'isDead' | 'misses' | 'awaitsZone'>
   readonly sync: Pick<Sync, 'synced'>
   readonly leases: Pick<Leases, 'all' | 'has' | 'begin' | 'take' | 'release'>
   readonly creations: Pick<Creations, 'of' | 'resolve' | 'lacksSeal'>

@@ -17,7 +17,7 @@ beforeAll(async () => {
     `DBCLUSTER_NODE__ZONE=${zoneOf(index)}`,
     `DBCLUSTER_DATABASE__REPLICATION_FACTOR=${index === 0 ? 5 : 3}`,
   ]
-  const sets = ['log.level=info', 'database.hibernation_timeout=0']
+  const sets = ['log.level=info', 'database.hibernation_timeout=0', 'database.zone_grace=5s']
   cluster = await startTestCluster({ nodes: 5, gateway: false, launcher, sets })
 }, 300_000)
 afterAll(() => cluster?.stop())

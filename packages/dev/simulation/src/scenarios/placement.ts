@@ -86,7 +86,12 @@ export const balancing: Scenario = {
 export const zones: Scenario = {
   name: 'zones',
   about: 'six nodes in three zones lose a zone: every database serves, and is spread again when the zone returns',
-  world: () => ({ nodes: 6, zones: 3, config: { ...quick, hibernationTimeoutMs: 5_000 } }),
+  // The zone returns before its grace is over, or after repairs have crowded the other zones.
+  world: (pick) => ({
+    nodes: 6,
+    zones: 3,
+    config: { ...quick, hibernationTimeoutMs: 5_000, zoneGraceMs: 1_000 * pick(0, 30) },
+  }),
   play: (stage) => {
     const { world, registers, faults } = stage
     const names = namesOf(5)

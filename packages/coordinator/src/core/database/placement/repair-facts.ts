@@ -8,7 +8,7 @@ import { candidateOf } from './spread.js'
 /** What this node knows of the other nodes. */
 export interface NetworkView {
   readonly context: CoreContext
-  readonly health: Pick<Health, 'isDead' | 'misses'>
+  readonly health: Pick<Health, 'isDead' | 'misses' | 'awaitsZone'>
 }
 
 /** The peer id in a Raft id, which has the form `peerId.incarnation.random`. */
@@ -87,7 +87,7 @@ const conditionOf = (view: NetworkView, raftId: string): VoterCondition => {
 
 /** Classifies a node as `dead`, `away` (not responding), `leaving` (being drained) or `sound` (healthy). */
 export const nodeCondition = ({ context, health }: NetworkView, peerId: string): VoterCondition => {
-  if (health.isDead(peerId)) return 'dead'
+  if (health.isDead(peerId) && !health.awaitsZone(peerId)) return 'dead'
   if (health.misses(peerId) || !context.isLive(peerId)) return 'away'
   return context.table.node(peerId)?.info.value.draining === true ? 'leaving' : 'sound'
 }
