@@ -18,9 +18,9 @@ export interface RunningGateway {
 
 /** Builds a gateway and starts it. The nodes may start later. */
 export const startGateway = async (config: GatewayConfig, logger: Logger): Promise<RunningGateway> => {
-  const { bootstrapPeers, networkKeyFile, membersFile, ...http } = config.gateway
-  const networkKey = await loadNetworkKey(networkKeyFile, logger)
-  const transport = createLibp2pTransport({ bootstrapPeers, networkKey, logger })
+  const { bootstrapPeers, networkKey: givenKey, networkKeyFile, publicKeys, membersFile, ...http } = config.gateway
+  const networkKey = givenKey ?? (await loadNetworkKey(networkKeyFile, logger))
+  const transport = createLibp2pTransport({ bootstrapPeers, networkKey, memberPublicKeys: publicKeys, logger })
   const file = openMembersFile(membersFile, bootstrapPeers, logger)
   const stopFollowing = await followMembers({ network: transport.network, file, logger })
   // `Required` makes the compiler report a setting that is not passed on.

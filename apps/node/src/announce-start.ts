@@ -28,10 +28,12 @@ export const announceStart = async (
   const announcement = {
     peer_id: network.peerId,
     pid: process.pid,
-    multiaddrs,
+    multiaddrs: localAddresses(multiaddrs, config.node),
     http_url: httpUrl,
     network_key_file: unlessDefault(config.network.keyFile, 'network.key'),
     cluster_key_file: unlessDefault(config.network.clusterKeyFile, 'cluster.key'),
+    has_secret: config.network.secret === undefined ? undefined : true,
+    secret_file: config.network.secretFile,
   }
   await writeFileAtomic(join(dataDir, 'node.json'), `${JSON.stringify(announcement, undefined, 2)}\n`)
   const fields = { name, address: addressForOthers(multiaddrs, advertiseAddress), version: VERSION }
@@ -44,4 +46,16 @@ export const announceStart = async (
     stopListening()
     logger.info('Node is ready', fields)
   })
+}
+
+/** For commands on this machine. They must work while the advertised name does not resolve, and after an IP address has changed. */
+const localAddresses = (
+  announced: readonly string[],
+  { advertiseAddress, listenAddresses }: NodeConfig['node'],
+): readonly string[] => {
+  const isAdvertised = (address: string): number => Number(address.split('/')[2] === advertiseAddress)
+  const isEverywhere = listenAddresses.some((address) => address.startsWith('/ip4/0.0.0.0/'))
+  const loopback = isEverywhere ? announced[0]?.replace(/^\/\w+\/[^/]+/, '/ip4/127.0.0.1') : undefined
+  const sorted = announced.toSorted((one, other) => isAdvertised(one) - isAdvertised(other))
+  return [...new Set([...sorted, ...(loopback === undefined ? [] : [loopback])])]
 }

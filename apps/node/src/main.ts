@@ -31,6 +31,8 @@ const main = async (): Promise<void> => {
   const sources = { file, env: process.env, sets: given.sets, directory }
   const { config, warnings } = loadNodeConfig(sources)
   const sharedSettings = loadSharedSettings(sources)
+  // No child process needs the secret.
+  delete process.env.DBCLUSTER_NETWORK__SECRET
   const logger = createLogger({ level: config.log.level, format: config.log.format })
   for (const warning of warnings) logger.warn(warning)
   const production = process.env.NODE_ENV === 'production'

@@ -32,7 +32,6 @@ import {
   lockDataDirectory,
   measureMachine,
   measureProcessTree,
-  openNodeKeys,
   randomHex,
   systemClock,
 } from '@dbcluster/runtime'
@@ -51,7 +50,7 @@ import { openBackups } from './open-backups.js'
 import { openClock } from './open-clock.js'
 import { openElections } from './open-elections.js'
 import { openEraser } from './open-eraser.js'
-import { openNetwork } from './open-network.js'
+import { openKeys, openNetwork } from './open-network.js'
 import { openRestoreTests } from './open-restore-tests.js'
 import { openServing } from './open-serving.js'
 import { portSource } from './port-source.js'
@@ -85,9 +84,8 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   const markDataLevel = openDataLevel(dataDir, logger)
   const periodMs = timingOf(config.rqlite.timing).electionMs
   const leaseMemory = await openLeaseMemory(join(dataDir, 'leases.json'), periodMs, logger)
-  const keyFiles = { networkKeyFile: config.network.keyFile, clusterKeyFile: config.network.clusterKeyFile }
-  const { bootstrapPeers, mayFound = true } = config.discovery
-  const { keys, identity, others } = await openNodeKeys({ ...keyFiles, dataDir, bootstrapPeers, mayFound, logger })
+  const { mayFound = true } = config.discovery
+  const { keys, identity, others } = await openKeys(config, logger)
   const { path: configuredPath, allowEmbedded } = config.rqlite
   const binary = await selectRqlited(
     { configuredPath, allowEmbedded, pathEnv: init.pathEnv, production: init.production },

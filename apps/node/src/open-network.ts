@@ -2,7 +2,20 @@ import type { NodeConfig } from '@dbcluster/config'
 import { createNetwork, type Network, type NetworkInit } from '@dbcluster/network'
 import type { Logger } from '@dbcluster/protocol'
 import { timingOf } from '@dbcluster/rqlite'
-import { deriveKey, type NodeKeys } from '@dbcluster/runtime'
+import { type NodeKeys, openNodeKeys } from '@dbcluster/runtime'
+import { memberKeyOf } from '@dbcluster/runtime/internal'
+
+/** The keys and the identity of a node. @throws DbClusterError `KEY_MISSING`, `KEY_INVALID` */
+export const openKeys = ({ node, network, discovery }: NodeConfig, logger: Logger): Promise<NodeKeys> =>
+  openNodeKeys({
+    ...network,
+    networkKeyFile: network.keyFile,
+    dataDir: node.dataDir,
+    bootstrapPeers: discovery.bootstrapPeers,
+    mayFound: discovery.mayFound,
+    hasFounders: discovery.founders.length > 0,
+    logger,
+  })
 
 /** The libp2p side of a node, not started yet. */
 export const openNetwork = (
@@ -15,10 +28,14 @@ export const openNetwork = (
     privateKey: identity.privateKey,
     networkKey: keys.networkKey,
     acceptedNetworkKeys: keys.acceptedNetworkKeys,
-    memberKeys: [keys.clusterKey, ...keys.acceptedClusterKeys].map((key) => deriveKey(key, 'dbcluster/members/1', 32)),
+    memberKeys: [keys.clusterKey, ...keys.acceptedClusterKeys].map(memberKeyOf),
     ...hooks,
     listenAddresses: config.node.listenAddresses,
-    bootstrapPeers: others,
+    advertisedHost: config.node.advertiseAddress,
+    bootstrapPeers: [
+      ...others,
+      ...config.discovery.founders.flatMap(({ name, address }) => (name === config.node.name ? [] : address)),
+    ],
     maxConnections: config.node.maxConnections,
     discoveryIntervalMs: config.discovery.discoveryIntervalMs,
     healthCheckIntervalMs: config.discovery.healthCheckIntervalMs,

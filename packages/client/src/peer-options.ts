@@ -9,6 +9,8 @@ export interface Libp2pTransportInit {
   readonly networkKey: string | Uint8Array
   /** This member's own key (protobuf), for a peer id that stays. @default a fresh one */
   readonly privateKey?: Uint8Array
+  /** Each node must prove its membership with one of these keys. `bootstrapPeers` then need no peer ids. @internal */
+  readonly memberPublicKeys?: readonly Uint8Array[] | undefined
   /** How long `connect()`, or a call before any node was connected, waits for the first node. @default 10000 */
   readonly connectTimeoutMs?: number
   /** @default nothing is logged */
@@ -20,6 +22,7 @@ export const LIBP2P_OPTIONS: OptionNames<Libp2pTransportInit> = {
   bootstrapPeers: '',
   networkKey: '',
   privateKey: '',
+  memberPublicKeys: '',
   connectTimeoutMs: '',
   logger: '',
 }

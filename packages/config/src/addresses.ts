@@ -8,6 +8,7 @@ export interface HostPort {
 }
 
 const DNS_NAME = /^(?=.{1,253}$)[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?(\.[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)*\.?$/i
+const DEFAULT_PORT = 4001
 const PEER_ID = /^[1-9A-HJ-NP-Za-km-z]{40,80}$/
 
 const parsePort = (text: string | undefined): number | undefined => {
@@ -55,11 +56,28 @@ export const isListenMultiaddr = (text: string): boolean => {
 /** Whether a bootstrap peer is the placeholder of a sample (`/p2p/...`), which means "none yet". */
 export const isPlaceholderPeer = (text: string): boolean => /\/p2p\/(\.{3}|…)$/.test(text)
 
-/** Whether this is a multiaddr by which a peer can be dialled and recognised. */
-export const isPeerMultiaddr = (text: string): boolean => {
-  const parts = parseMultiaddr(text)
-  return parts?.peerId !== undefined && parts.port > 0 && PEER_ID.test(parts.peerId)
+/** Splits `HOST[:PORT]`, where the port is libp2p's; undefined when the text is anything else. */
+export const parseNodeAddress = (text: string): HostPort | undefined => {
+  const at = parseHostPort(text) ?? parseHostPort(`${isIPv6(text) ? `[${text}]` : text}:${DEFAULT_PORT}`)
+  return at?.port === 0 ? undefined : at
 }
+
+/** The multiaddr of a host and port. A name stands for its addresses of both families. */
+export const toMultiaddr = ({ host, port }: HostPort): string =>
+  `/${isIP(host) === 0 ? 'dns' : `ip${isIP(host)}`}/${host}/tcp/${port}`
+
+/** The multiaddr of a peer that is given as `HOST[:PORT]`, or as a multiaddr with or without its id; otherwise undefined. */
+export const toPeerMultiaddr = (text: string): string | undefined => {
+  const at = parseNodeAddress(text)
+  if (at !== undefined) return toMultiaddr(at)
+  const parts = parseMultiaddr(text)
+  if (parts === undefined || parts.port === 0) return undefined
+  return parts.peerId === undefined || PEER_ID.test(parts.peerId) ? text : undefined
+}
+
+/** The multiaddrs of the bootstrap peers that the schema has let through, without placeholders. */
+export const toPeerMultiaddrs = (peers: readonly string[]): readonly string[] =>
+  peers.flatMap((peer) => toPeerMultiaddr(peer) ?? [])
 
 /** Whether an address is reached from this machine alone. */
 export const isLoopback = (host: string): boolean => host === '::1' || host === 'localhost' || /^127\./.test(host)

@@ -1,5 +1,6 @@
 import { isLoopback, isPlaceholderPeer, parseMultiaddr } from './addresses.js'
 import { checkBackup } from './backup-config.js'
+import { checkFounders, checkKeySources } from './check-discovery.js'
 import { defaultMaxAwake } from './default-max-awake.js'
 import { checkTlsFiles } from './http-config.js'
 import type { KeyPath } from './key-path.js'
@@ -11,6 +12,8 @@ export const checkNodeFile = (file: NodeFile, reporter: Reporter): void => {
   checkPorts(file, reporter)
   checkReplication(file, reporter)
   checkPeers(file.discovery.bootstrap_peers, ['discovery', 'bootstrap_peers'], reporter)
+  checkFounders(file, reporter)
+  checkKeySources(file, reporter)
   checkAuth(file, reporter)
   checkTlsFiles('http', file.http, reporter)
   checkBackup(file.backup, reporter)

@@ -1,6 +1,8 @@
+import { availableParallelism } from 'node:os'
 import { resolve } from 'node:path'
 import { parseDuration } from '@dbcluster/protocol'
 import type { Static } from '@sinclair/typebox'
+import type { HostPort } from './addresses.js'
 import { toBytes } from './bytes.js'
 import type { Reporter } from './load-file.js'
 import type { HttpSection } from './schema/http.js'
@@ -42,6 +44,24 @@ export const toHttpConfig = (file: HttpFile, directory: string): HttpConfig => {
     corsOrigins: file.cors_origins,
     databaseDomain: file.database_domain,
   }
+}
+
+/** Beyond these the node's main process is the limit. */
+const PROCESSES_MAX = 4
+
+/** With up to two processors, the messages between processes cost more than a second processor gives, unless nearly all requests are reads. */
+const defaultProcesses = (processors = availableParallelism()): number =>
+  processors <= 2 ? 1 : Math.min(processors, PROCESSES_MAX)
+
+/** The `http` section of a node; undefined if it does not listen. */
+export const toNodeHttp = (
+  http: Static<typeof HttpSection>,
+  listen: HostPort | undefined,
+  directory: string,
+): (HttpConfig & { readonly listen: HostPort; readonly processes: number }) | undefined => {
+  if (listen === undefined) return undefined
+  const processes = http.processes === 0 ? defaultProcesses() : http.processes
+  return { listen, processes, ...toHttpConfig(http, directory) }
 }
 
 /** A certificate without its key, or the other way round, is a fault. */

@@ -1,17 +1,18 @@
 import { availableParallelism, hostname } from 'node:os'
 import { join, resolve } from 'node:path'
 import { parseDuration } from '@dbcluster/protocol'
-import { type HostPort, isLoopback, isPlaceholderPeer, parseHostPort, parseMultiaddr } from './addresses.js'
+import { type HostPort, isLoopback, parseHostPort, parseMultiaddr, toPeerMultiaddrs } from './addresses.js'
 import { type BackupConfig, toBackupConfig } from './backup-config.js'
 import { toBytes } from './bytes.js'
 import { checkNodeFile } from './check-node-file.js'
 import { defaultMaxAwake } from './default-max-awake.js'
-import { type HttpConfig, toHttpConfig } from './http-config.js'
+import { type Founder, parseFounder } from './founders.js'
+import { type HttpConfig, toNodeHttp } from './http-config.js'
 import { type ConfigSources, loadFile } from './load-file.js'
 import { GatewayFileSchema } from './schema/gateway-schema.js'
 import type { LogFormat, LogLevel } from './schema/log.js'
 import { type NodeFile, NodeFileSchema, type Timing } from './schema/node-schema.js'
-import { chooseAdvertised, findExternalAddresses, nameOfHost } from './this-machine.js'
+import { chooseAdvertised, findExternalAddresses, nameOfHost, withIpv6, withIpv6Listeners } from './this-machine.js'
 
 /** Ports from `start` to `end`, both included. */
 export interface PortRange {
@@ -57,7 +58,7 @@ export interface NodeConfig {
     readonly zone?: string
     readonly dataDir: string
     readonly listenAddresses: readonly string[]
-    /** Host by which other nodes reach this one's Raft ports. */
+    /** Host by which other nodes reach this one. */
     readonly advertiseAddress: string
     readonly maxConnections: number
   }
@@ -91,15 +92,24 @@ export interface NodeConfig {
     readonly quarantineRetentionMs: number
   }
   readonly discovery: {
+    /** With any, there are no `bootstrapPeers`, and `mayFound` is false. @internal */
+    readonly founders: readonly Founder[]
     /** Without placeholders. */
     readonly bootstrapPeers: readonly string[]
-    /** Whether the node founds a network if it has neither peers nor data. @default true */
+    /** Whether the node founds a network alone if it has neither peers nor data. @default true */
     readonly mayFound?: boolean
     readonly discoveryIntervalMs: number
     readonly healthCheckIntervalMs: number
     readonly antiEntropyIntervalMs: number
   }
-  readonly network: { readonly keyFile: string; readonly clusterKeyFile: string }
+  readonly network: {
+    readonly keyFile: string
+    readonly clusterKeyFile: string
+    /** @internal */
+    readonly secret?: string | undefined
+    /** @internal */
+    readonly secretFile?: string | undefined
+  }
   readonly rqlite: {
     readonly path: string | undefined
     readonly allowEmbedded: boolean
@@ -151,7 +161,7 @@ export interface Loaded<T> {
 
 /** {@link ConfigSources} of a node. */
 export interface NodeConfigSources extends ConfigSources {
-  /** This machine's external IPv4 addresses, best first. @default those of its network interfaces */
+  /** This machine's external addresses, best first. @default those of its network interfaces */
   readonly externalAddresses?: readonly string[] | undefined
   /** This machine's name. @default what the operating system says */
   readonly hostName?: string | undefined
@@ -175,14 +185,20 @@ const toNodeConfig = (file: NodeFile, sources: NodeConfigSources): NodeConfig =>
   const optional = (path: string | undefined): string | undefined => (path === undefined ? undefined : absolute(path))
   const { node, database, discovery, network, rqlite, sql, auth, limits, audit, backup, http, metrics, log } = file
   const dataDir = absolute(node.data_dir)
-  const hosts = node.listen_addresses.map((address) => parseMultiaddr(address)?.host ?? '')
+  const founders = discovery.founders.flatMap((text) => parseFounder(text) ?? [])
+  const listenAddresses = founders.length > 0 ? withIpv6Listeners(node.listen_addresses) : node.listen_addresses
+  const listener = (text = ''): HostPort | undefined => {
+    const at = parseHostPort(text)
+    return at !== undefined && founders.length > 0 ? withIpv6(at) : at
+  }
+  const hosts = listenAddresses.map((address) => parseMultiaddr(address)?.host ?? '')
   const externalAddresses = sources.externalAddresses ?? findExternalAddresses()
   return {
     node: {
       name: node.name ?? nameOfHost(sources.hostName ?? hostname()),
       ...(node.zone === undefined ? {} : { zone: node.zone }),
       dataDir,
-      listenAddresses: node.listen_addresses,
+      listenAddresses,
       advertiseAddress: node.advertise_address ?? chooseAdvertised(hosts, externalAddresses),
       maxConnections: node.max_connections,
     },
@@ -212,8 +228,9 @@ const toNodeConfig = (file: NodeFile, sources: NodeConfigSources): NodeConfig =>
       quarantineRetentionMs: toMilliseconds(database.quarantine_retention),
     },
     discovery: {
-      bootstrapPeers: discovery.bootstrap_peers.filter((peer) => !isPlaceholderPeer(peer)),
-      mayFound: discovery.may_found,
+      founders,
+      bootstrapPeers: toPeerMultiaddrs(discovery.bootstrap_peers),
+      mayFound: discovery.may_found && founders.length === 0,
       discoveryIntervalMs: toMilliseconds(discovery.discovery_interval),
       healthCheckIntervalMs: toMilliseconds(discovery.health_check_interval),
       antiEntropyIntervalMs: toMilliseconds(discovery.anti_entropy_interval),
@@ -221,6 +238,8 @@ const toNodeConfig = (file: NodeFile, sources: NodeConfigSources): NodeConfig =>
     network: {
       keyFile: optional(network.key_file) ?? join(dataDir, 'keys', 'network.key'),
       clusterKeyFile: optional(network.cluster_key_file) ?? join(dataDir, 'keys', 'cluster.key'),
+      secret: network.secret,
+      secretFile: optional(network.secret_file),
     },
     rqlite: {
       path: optional(rqlite.path),
@@ -261,25 +280,11 @@ const toNodeConfig = (file: NodeFile, sources: NodeConfigSources): NodeConfig =>
     },
     audit: { file: optional(audit.file), fileMaxBytes: toBytes(audit.max_size), filesMax: audit.max_files },
     backup: toBackupConfig(backup, sources.directory),
-    http: toNodeHttp(http, sources.directory),
-    metrics: { listen: metrics.listen === undefined ? undefined : parseHostPort(metrics.listen) },
+    http: toNodeHttp(http, listener(http.listen), sources.directory),
+    metrics: { listen: listener(metrics.listen) },
     alerts: { webhookUrl: file.alerts.webhook_url },
     log: { level: log.level, format: log.format, slowQueryMs: toMilliseconds(log.slow_query) },
   }
-}
-
-/** Beyond these the node's main process is the limit. */
-const PROCESSES_MAX = 4
-
-/** With up to two processors, the messages between processes cost more than a second processor gives, unless nearly all requests are reads. */
-const defaultProcesses = (processors = availableParallelism()): number =>
-  processors <= 2 ? 1 : Math.min(processors, PROCESSES_MAX)
-
-const toNodeHttp = (http: NodeFile['http'], directory: string): NodeConfig['http'] => {
-  const listen = http.listen === undefined ? undefined : parseHostPort(http.listen)
-  if (listen === undefined) return undefined
-  const processes = http.processes === 0 ? defaultProcesses() : http.processes
-  return { listen, processes, ...toHttpConfig(http, directory) }
 }
 
 const isUrl = (text: string): boolean => /^https?:/.test(text)

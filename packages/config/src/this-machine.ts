@@ -1,11 +1,13 @@
-import { networkInterfaces } from 'node:os'
-import { isLoopback } from './addresses.js'
+import { isIPv4 } from 'node:net'
+import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
+import { type HostPort, isLoopback } from './addresses.js'
 
 /** Chooses the address that a node advertises by default. It prefers an address that other machines can reach to loopback. */
 export const chooseAdvertised = (hosts: readonly string[], externalAddresses: readonly string[]): string => {
   const host = hosts.find((candidate) => !isLoopback(candidate)) ?? hosts[0] ?? '127.0.0.1'
   const isWildcard = host === '0.0.0.0' || host === '::'
-  return isWildcard ? (externalAddresses[0] ?? '127.0.0.1') : host
+  if (!isWildcard) return host
+  return externalAddresses.find((address) => isIPv4(address) || hosts.includes('::')) ?? '127.0.0.1'
 }
 
 /** A host name as a node's name: systems allow more characters than we do. */
@@ -15,9 +17,26 @@ export const nameOfHost = (hostName: string): string =>
     .replace(/^[._-]+/, '')
     .slice(0, 64) || 'node'
 
-/** The IPv4 addresses of this machine, without loopback. */
+/** The addresses of this machine that others can reach, those of IPv4 first. */
 export const findExternalAddresses = (): readonly string[] =>
-  Object.values(networkInterfaces())
-    .flatMap((addresses) => addresses ?? [])
-    .filter(({ family, internal }) => family === 'IPv4' && !internal)
+  ownAddresses()
+    .filter(({ internal, scopeid }) => !internal && !scopeid)
+    .sort((one, other) => one.family.localeCompare(other.family))
     .map(({ address }) => address)
+
+/**
+ * Makes a listener on `0.0.0.0` take IPv6 too, if this machine has it. Configurations of earlier releases must not get
+ * that, because their firewalls may know IPv4 only.
+ */
+export const withIpv6 = (at: HostPort): HostPort => (at.host === '0.0.0.0' && hasIpv6() ? { ...at, host: '::' } : at)
+
+/** The same for libp2p, where `::` takes IPv6 only, and so needs a second listener. */
+export const withIpv6Listeners = (addresses: readonly string[]): readonly string[] => {
+  if (!hasIpv6() || addresses.some((address) => address.startsWith('/ip6/'))) return addresses
+  return [...new Set([...addresses, ...addresses.map((address) => address.replace('/ip4/0.0.0.0/', '/ip6/::/'))])]
+}
+
+const hasIpv6 = (): boolean => ownAddresses().some(({ family }) => family === 'IPv6')
+
+const ownAddresses = (): readonly NetworkInterfaceInfo[] =>
+  Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? [])

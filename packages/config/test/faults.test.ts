@@ -189,10 +189,10 @@ const NODE_CASES: readonly Case[] = [
     '1:27 WRONG_VALUE node.listen_addresses[0]',
   ],
   [
-    'a peer without id',
-    'discovery:\n  bootstrap_peers:\n    - /ip4/10.0.0.1/tcp/4001',
+    'a peer without a port',
+    'discovery:\n  bootstrap_peers:\n    - /ip4/10.0.0.1',
     '3:7 WRONG_VALUE discovery.bootstrap_peers[0]',
-    'with peer id',
+    'HOST[:PORT]',
   ],
   [
     'a peer id with a zero',

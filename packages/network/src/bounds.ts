@@ -60,6 +60,8 @@ export const BOUNDS = {
   /** Wait between two dials to a wanted peer: doubled from the first to the second. */
   redialMinMs: 250,
   redialMaxMs: 10_000,
+  /** After so many dials, an address without a peer id that has answered is dialled only once per discovery interval. */
+  earlyDials: 8,
   /** A connection that lived less than this counts as one more failed dial. */
   stableConnectionMs: 5_000,
   /** A request to the peer routing table. */

@@ -1,11 +1,12 @@
+import type { KeyObject } from 'node:crypto'
 import { DbClusterError } from '@dbcluster/protocol'
 import type { PrivateKey } from '@libp2p/interface'
 import { multiaddr } from '@multiformats/multiaddr'
-import { MEMBER_KEY_BYTES, type MemberKeys, toMemberKey } from './admission/member-keys.js'
+import { MEMBER_KEY_BYTES, type MemberKeys, toMemberKey, toVerifyingKey } from './admission/member-keys.js'
 import { BOUNDS } from './bounds.js'
 import type { Entrance } from './entrance/serve-entrance.js'
 import { decodePrivateKey, ephemeralPrivateKey } from './identity.js'
-import { type PeerAddress, parsePeerAddress } from './peers/address-book.js'
+import { lacksPeerId, type PeerAddress, parsePeerAddress } from './peers/address-book.js'
 import { NETWORK_KEY_BYTES } from './swarm-key.js'
 
 /** What a node adds to its responses to the health checks of members. Peers that expect nothing ignore it. */
@@ -32,13 +33,17 @@ export interface NetworkInit {
    * host's own; the others, two at most, are accepted while it is being exchanged.
    */
   readonly memberKeys?: readonly Uint8Array[]
+  /** In client mode: a node is used only after it has proven its membership with one of these keys. @default none @internal */
+  readonly publicKeys?: readonly Uint8Array[] | undefined
   /** The entrances that are open now, for peers without the network key. Called for each connection. @default none */
   readonly entrances?: () => readonly Entrance[]
   /** Multiaddrs; ignored in client mode. */
   readonly listenAddresses: readonly string[]
   /** Multiaddrs told to others instead of the listening ones. */
   readonly announceAddresses?: readonly string[]
-  /** Multiaddrs with `/p2p/…`; a connection to each is kept up. */
+  /** The name or IP address at which others reach this node. It is announced first. @default none @internal */
+  readonly advertisedHost?: string
+  /** Multiaddrs; a connection to each is kept up. In client mode, each must end in `/p2p/…`. */
   readonly bootstrapPeers: readonly string[]
   /** Connections of wanted peers do not count. @default 50 */
   readonly maxConnections?: number
@@ -65,10 +70,14 @@ export interface NetworkConfig {
   readonly networkKeys: readonly [Uint8Array, ...Uint8Array[]]
   /** Undefined in client mode. */
   readonly memberKeys: MemberKeys | undefined
+  readonly publicKeys: readonly KeyObject[]
   readonly entrances: () => readonly Entrance[]
   readonly listenAddresses: readonly string[]
   readonly announceAddresses: readonly string[]
+  readonly advertisedHost: string | undefined
   readonly bootstrapPeers: readonly PeerAddress[]
+  /** The bootstrap peers that were given without a peer id. */
+  readonly soughtAddresses: readonly string[]
   readonly maxConnections: number
   readonly guestMaxBytes: number
   readonly discoveryIntervalMs: number
@@ -86,15 +95,21 @@ export const resolveConfig = (init: NetworkInit): NetworkConfig => {
       hint: 'read it from a swarm-key file with parseSwarmKey',
     })
   }
+  const publicKeys = init.publicKeys ?? []
+  // Without a peer id, only a proof of membership shows who has answered.
+  const sought = init.mode === 'node' || publicKeys.length > 0 ? init.bootstrapPeers.filter(lacksPeerId) : []
   return {
     mode: init.mode,
     privateKey: init.privateKey === undefined ? ephemeralPrivateKey() : decodePrivateKey(init.privateKey),
     networkKeys,
     memberKeys: init.mode === 'client' ? undefined : memberKeys(init.memberKeys ?? []),
+    publicKeys: publicKeys.map(toVerifyingKey),
     entrances: init.entrances ?? (() => []),
     listenAddresses: init.mode === 'client' ? [] : addresses('listenAddresses', init.listenAddresses),
     announceAddresses: addresses('announceAddresses', init.announceAddresses ?? []),
-    bootstrapPeers: init.bootstrapPeers.map(parsePeerAddress),
+    advertisedHost: init.advertisedHost,
+    bootstrapPeers: init.bootstrapPeers.filter((peer) => !sought.includes(peer)).map(parsePeerAddress),
+    soughtAddresses: sought.map((address) => multiaddr(address).toString()),
     maxConnections: positive('maxConnections', init.maxConnections ?? 50),
     guestMaxBytes: positive('guestMaxBytes', init.guestMaxBytes ?? BOUNDS.guestBytes),
     discoveryIntervalMs: positive('discoveryIntervalMs', init.discoveryIntervalMs ?? 30_000),

@@ -6,6 +6,7 @@ import { ConnectionLimit } from './connections/connection-limit.js'
 import { Connections } from './connections/connections.js'
 import { GuestMemory } from './connections/guest-memory.js'
 import { Redialer } from './connections/redialer.js'
+import { Seeker } from './connections/seeker.js'
 import { SilenceWatcher } from './connections/silence-watcher.js'
 import type { NetworkComponents } from './deprecated.js'
 import { Gossip } from './gossip/gossip.js'
@@ -55,6 +56,7 @@ export class Parts {
   readonly mismatches: Mismatches = new Mismatches(this)
   readonly violations: Violations
   readonly redialer: Redialer
+  readonly seeker: Seeker = new Seeker(this)
   readonly health: HealthChecker
   readonly silence: SilenceWatcher = new SilenceWatcher(this)
 

@@ -3,7 +3,8 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createOperatorToken, OPERATOR_PURPOSE } from '@dbcluster/auth'
 import { DbClusterError } from '@dbcluster/protocol'
-import { createLogger, deriveKey, loadOrCreateKeys } from '@dbcluster/runtime'
+import { createLogger, deriveKey, type KeysInit, type NetworkKeys } from '@dbcluster/runtime'
+import { readNetworkKeys, type SecretSource } from '@dbcluster/runtime/internal'
 
 /** The app name to put in an operator's token when the request is not about a particular app. */
 const NO_APP = 'operator'
@@ -25,19 +26,57 @@ export interface NodeAccess {
  */
 export const readNodeAccess = async (dataDir: string): Promise<NodeAccess> => {
   const announcement = await readAnnouncement(dataDir)
-  // If the node runs in a container, the path that it has announced may not exist here.
-  const keyFile = (announced: string | undefined, name: string): string =>
-    announced !== undefined && existsSync(announced) ? announced : join(dataDir, 'keys', name)
-  const { networkKey, clusterKey } = await loadOrCreateKeys({
-    networkKeyFile: keyFile(announcement.network_key_file, 'network.key'),
-    clusterKeyFile: keyFile(announcement.cluster_key_file, 'cluster.key'),
-    bootstrapPeers: [],
-    firstStart: false,
-    logger: createLogger({ level: 'warn' }),
-  })
+  const { networkKey, clusterKey } = await readKeys(dataDir)
   const secret = deriveKey(clusterKey, OPERATOR_PURPOSE, 32)
   const { peer_id: peerId, multiaddrs, http_url: httpUrl } = announcement
   return { peerId, multiaddrs, httpUrl, networkKey, operatorToken: (app = NO_APP) => createOperatorToken(secret, app) }
+}
+
+/** The keys of the node of `dataDir`, from its secret or its files. @throws DbClusterError `KEY_MISSING`, `KEY_INVALID` */
+export const readKeys = async (dataDir: string): Promise<NetworkKeys> => {
+  const source = (await usesSecret(dataDir)) ? await findSecret(dataDir) : {}
+  return await readNetworkKeys({ ...source, ...(await keyFilesOf(dataDir)) })
+}
+
+/** The key files of the node of `dataDir`, as settings that never make a key. */
+export const keyFilesOf = async (dataDir: string): Promise<KeysInit> => {
+  const announcement = await readAnnouncement(dataDir).catch(() => undefined)
+  // If the node runs in a container, the path that it has announced may not exist here.
+  const keyFile = (announced: string | undefined, name: string): string =>
+    announced !== undefined && existsSync(announced) ? announced : join(dataDir, 'keys', name)
+  return {
+    networkKeyFile: keyFile(announcement?.network_key_file, 'network.key'),
+    clusterKeyFile: keyFile(announcement?.cluster_key_file, 'cluster.key'),
+    bootstrapPeers: [],
+    firstStart: false,
+    logger: createLogger({ level: 'warn' }),
+  }
+}
+
+/** Whether the node had a secret at its last start. A secret in the environment may belong to another network. */
+export const usesSecret = async (dataDir: string): Promise<boolean> => {
+  const announcement = await readAnnouncement(dataDir).catch(() => undefined)
+  if (announcement !== undefined) return announcement.has_secret === true || announcement.secret_file !== undefined
+  return secretInEnvironment() !== undefined && !existsSync(join(dataDir, 'keys', 'cluster.key'))
+}
+
+const secretInEnvironment = (): SecretSource | undefined => {
+  const { DBCLUSTER_NETWORK__SECRET: secret, DBCLUSTER_NETWORK__SECRET_FILE: secretFile } = process.env
+  if (secret) return { secret }
+  return secretFile ? { secretFile } : undefined
+}
+
+const findSecret = async (dataDir: string): Promise<SecretSource> => {
+  const secretFile = (await readAnnouncement(dataDir).catch(() => undefined))?.secret_file
+  const source = secretFile !== undefined && existsSync(secretFile) ? { secretFile } : secretInEnvironment()
+  if (source !== undefined) return source
+  throw new DbClusterError(
+    'KEY_MISSING',
+    `the node of ${dataDir} has its keys from a secret, which this command lacks`,
+    {
+      hint: "run the command in the node's container, or set DBCLUSTER_NETWORK__SECRET or DBCLUSTER_NETWORK__SECRET_FILE",
+    },
+  )
 }
 
 /** Creates the error that says that the node of `dataDir` is not running. */
@@ -54,6 +93,8 @@ interface Announcement {
   readonly http_url?: string
   readonly network_key_file?: string
   readonly cluster_key_file?: string
+  readonly has_secret?: boolean
+  readonly secret_file?: string
 }
 
 const readAnnouncement = async (dataDir: string): Promise<Announcement> => {

@@ -20,6 +20,7 @@ export const createNodeTransport = (
   const network = createNetwork({
     mode: 'client',
     networkKey: typeof init.networkKey === 'string' ? parseSwarmKey(init.networkKey) : init.networkKey,
+    publicKeys: init.memberPublicKeys,
     listenAddresses: [],
     bootstrapPeers: init.bootstrapPeers,
     ...(init.privateKey === undefined ? {} : { privateKey: init.privateKey }),

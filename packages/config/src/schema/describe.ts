@@ -75,10 +75,6 @@ export const suggestValue = (value: unknown, schema: TSchema): string | undefine
     }
     case 'listen-multiaddr':
       return suggestMultiaddr(value)
-    case 'peer-multiaddr': {
-      const address = suggestMultiaddr(value)
-      return address === undefined ? undefined : `${address}/p2p/PEER_ID`
-    }
     default:
       return undefined
   }

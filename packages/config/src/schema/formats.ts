@@ -1,5 +1,6 @@
 import { checkAppName, checkDatabaseName, NODE_NAME_PATTERN, parseBytes, parseDuration } from '@dbcluster/protocol'
-import { isHost, isListenMultiaddr, isPeerMultiaddr, isPlaceholderPeer, parseHostPort } from '../addresses.js'
+import { isHost, isListenMultiaddr, isPlaceholderPeer, parseHostPort, toPeerMultiaddr } from '../addresses.js'
+import { parseFounder } from '../founders.js'
 
 /** A shape of texts that a schema names in `format`. */
 export interface TextFormat {
@@ -38,8 +39,17 @@ export const TEXT_FORMATS: Readonly<Record<string, TextFormat>> = {
     matches: isListenMultiaddr,
   },
   'peer-multiaddr': {
-    expected: 'a multiaddr with peer id, such as /ip4/192.0.2.1/tcp/4001/p2p/12D3KooW…',
-    matches: (text) => isPlaceholderPeer(text) || isPeerMultiaddr(text),
+    expected: 'HOST[:PORT], or a multiaddr such as /ip4/192.0.2.1/tcp/4001/p2p/12D3KooW…',
+    matches: (text) => isPlaceholderPeer(text) || toPeerMultiaddr(text) !== undefined,
+  },
+  founder: {
+    expected:
+      '[NAME=]HOST[:PORT], such as node1, node1.example.com:4001 or node1=192.0.2.1; an IP address needs a NAME',
+    matches: (text) => parseFounder(text) !== undefined,
+  },
+  'hex-key': {
+    expected: '64 hexadecimal digits, as `dbcluster keys secret` prints them',
+    matches: (text) => /^[0-9a-f]{64}$/i.test(text.trim()),
   },
   'node-name': {
     expected: 'a name of at most 64 letters, digits, ".", "_" and "-", starting with a letter or digit',

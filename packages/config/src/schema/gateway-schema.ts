@@ -11,7 +11,18 @@ const GatewaySection = section('The HTTP gateway.', {
   }),
   bootstrap_peers: texts('peer-multiaddr', {
     default: [],
-    description: 'Multiaddrs of nodes, including their peer ids. One reachable node is enough.',
+    description:
+      'Multiaddrs of nodes with their peer ids, or `HOST[:PORT]` with public_key. One reachable node is enough.',
+  }),
+  public_key: texts('hex-key', {
+    default: [],
+    maxItems: 3,
+    description: 'Each node must prove with one of these keys that it is a member. Up to three.',
+  }),
+  network_key: optionalText({
+    format: 'hex-key',
+    writeOnly: true,
+    description: 'The network key from `dbcluster keys secret`. It overrides network_key_file.',
   }),
   network_key_file: text({
     default: './data/keys/network.key',

@@ -6,6 +6,7 @@ import { bytes, duration, flag, integer, optionalText, section, text, texts } fr
 import { HttpSection } from './http.js'
 import { AuditSection, LimitsSection } from './limits.js'
 import { NodeLogSection } from './log.js'
+import { DiscoverySection, NetworkSection } from './network.js'
 
 /** Raft timing profiles, fastest first. */
 export const TIMINGS = ['local', 'lan', 'wan'] as const
@@ -37,7 +38,7 @@ const NodeSection = section('This node itself.', {
   advertise_address: optionalText({
     format: 'host',
     description:
-      "Host name or IP address at which other nodes reach this node's Raft ports. Default: the first external " +
+      'Host name or IP address at which other nodes reach this node. Default: the first external ' +
       'address that this node listens on. If there is no external address, the node uses loopback.',
   }),
   max_connections: integer(1, 10_000, {
@@ -156,39 +157,6 @@ const DatabaseSection = section('The databases that this node creates and hosts.
   quarantine_retention: duration(0, {
     default: '168h',
     description: 'How long the files of deleted and replaced replicas stay in data_dir/quarantine. 0 = forever.',
-  }),
-})
-
-const DiscoverySection = section('How nodes find and watch each other.', {
-  bootstrap_peers: texts('peer-multiaddr', {
-    default: [],
-    description: 'Nodes to contact in order to join the network. Each entry is a multiaddr with a peer id.',
-  }),
-  may_found: flag({
-    default: true,
-    description:
-      'If true, a node with no data and no bootstrap_peers creates a new network. `dbcluster init` and `join` set ' +
-      'this to false, so that a wiped node cannot start a second network.',
-  }),
-  discovery_interval: duration(100, { default: '30s', description: 'How often to look for more peers.' }),
-  health_check_interval: duration(100, {
-    default: '10s',
-    description: 'How often this node checks each peer. A peer that misses 3 checks is unhealthy.',
-  }),
-  anti_entropy_interval: duration(100, {
-    default: '5s',
-    description: 'How often this node synchronizes its metadata with another node.',
-  }),
-})
-
-const NetworkSection = section('The two secrets of a network. Both files must be readable by their owner alone.', {
-  key_file: optionalText({
-    description: "File with the network key, in libp2p's swarm-key format. Default: data_dir/keys/network.key.",
-  }),
-  cluster_key_file: optionalText({
-    description:
-      'File with the cluster key (32 bytes, hexadecimal). Only nodes have this key. Default: ' +
-      'data_dir/keys/cluster.key.',
   }),
 })
 

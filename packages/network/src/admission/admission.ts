@@ -8,6 +8,7 @@ import type { Mismatches } from '../peers/mismatches.js'
 import type { Violations } from '../peers/violations.js'
 import { ADMISSION_PROTOCOL, type HandshakeInit, ProofError, proveAsDialer, proveAsListener } from './handshake.js'
 import type { MemberKeys } from './member-keys.js'
+import { checkMembership, MEMBERSHIP_PROTOCOL, proveMembership } from './membership.js'
 import { RUN_BYTES } from './proof.js'
 
 interface Entry {
@@ -16,6 +17,8 @@ interface Entry {
   proven: boolean
   /** Both sides have: streams may be opened to it. */
   ready: boolean
+  /** This node has given a client its signatures. Each connection gets them once. */
+  signed?: true
   /** Resolves when `ready` becomes true, and rejects when it never will. */
   readonly settled: Promise<void>
   readonly resolve: () => void
@@ -35,8 +38,8 @@ export interface AdmissionParts {
 /**
  * Tells members from other holders of the network key. Each connection between two nodes begins with a proof,
  * both ways, that the other side holds the cluster key; the connection's encryption, keyed to the peer ids in that
- * proof, protects whatever follows on it against forging, replay and reordering. A client proves nothing, and uses
- * its connections at once.
+ * proof, protects whatever follows on it against forging, replay and reordering. A client proves nothing. It uses
+ * a connection at once, or after the node's proof if it has the public key of the members.
  */
 export class Admission {
   /** Names this run in gossip. */
@@ -57,6 +60,9 @@ export class Admission {
     await libp2p.handle(ADMISSION_PROTOCOL, (stream, connection) => this.#answer(stream, connection, memberKeys), {
       maxInboundStreams: 1,
       maxOutboundStreams: 1,
+    })
+    await libp2p.handle(MEMBERSHIP_PROTOCOL, (stream, connection) => this.#sign(stream, connection, memberKeys), {
+      maxInboundStreams: 1,
     })
   }
 
@@ -102,8 +108,10 @@ export class Admission {
     settled.catch(() => undefined)
     const entry: Entry = { connection, proven: false, ready: false, settled, resolve, reject }
     this.#entries.set(connection.id, entry)
-    if (memberKeys === undefined) this.#admit(entry)
-    else if (connection.direction === 'outbound') void this.#ask(entry, memberKeys)
+    if (memberKeys !== undefined) {
+      if (connection.direction === 'outbound') void this.#ask(entry, memberKeys)
+    } else if (this.#parts.config.publicKeys.length > 0) void this.#check(entry)
+    else this.#admit(entry)
   }
 
   #closed(connection: Connection): void {
@@ -146,7 +154,32 @@ export class Admission {
     }
   }
 
-  #handshake({ connection }: Entry, init: Pick<HandshakeInit, 'stream' | 'keys' | 'signal'>): HandshakeInit {
+  async #check(entry: Entry): Promise<void> {
+    const signal = AbortSignal.timeout(BOUNDS.admissionTimeoutMs)
+    try {
+      const stream = await entry.connection.newStream(MEMBERSHIP_PROTOCOL, { signal })
+      await checkMembership(this.#handshake(entry, { stream, signal }), this.#parts.config.publicKeys)
+      this.#admit(entry)
+      await stream.close({ signal })
+    } catch (error) {
+      this.#refuse(entry, error)
+    }
+  }
+
+  async #sign(stream: Stream, connection: Connection, keys: MemberKeys): Promise<void> {
+    const entry = this.#entries.get(connection.id)
+    if (entry === undefined || entry.signed) return stream.abort(new Error('signed already'))
+    entry.signed = true
+    const signal = AbortSignal.timeout(BOUNDS.admissionTimeoutMs)
+    try {
+      await proveMembership(this.#handshake(entry, { stream, keys, signal }))
+      await stream.close({ signal })
+    } catch (error) {
+      stream.abort(toDbClusterError(error))
+    }
+  }
+
+  #handshake<T>({ connection }: Entry, init: T): T & Pick<HandshakeInit, 'self' | 'remote' | 'run'> {
     return { ...init, self: this.#parts.self, remote: connection.remotePeer.toString(), run: this.run }
   }
 

@@ -8,7 +8,7 @@ import { NONCE_BYTES, PROOF_BYTES, prove, RUN_BYTES, sameBytes } from './proof.j
 export const ADMISSION_PROTOCOL = '/dbcluster/admission/1'
 
 /** Keys that one side may offer: its own, the coming and the previous one. */
-const OFFERS_MAX = 3
+export const OFFERS_MAX = 3
 const DONE = Uint8Array.of(1)
 
 export interface HandshakeInit {
@@ -84,7 +84,8 @@ export const proveAsListener = async (init: HandshakeInit, onProven: () => void)
   return dialerRun
 }
 
-const exactly = (bytes: number, message: { subarray(): Uint8Array }): Uint8Array => {
+/** @throws ProofError if the message has another length */
+export const exactly = (bytes: number, message: { subarray(): Uint8Array }): Uint8Array => {
   const data = message.subarray()
   if (data.length !== bytes) throw new ProofError(`it sent ${data.length} bytes where ${bytes} belong`)
   return data.slice()

@@ -23,6 +23,7 @@ export interface ConnectionsParts {
   readonly gossip: Gossip
   readonly limit: { refusal(peerId: string): string | undefined }
   readonly redialer: PeerObserver
+  readonly seeker: Pick<PeerObserver, 'disconnected'>
   readonly health: PeerObserver
   readonly connected: Listeners<[peerId: string]>
   readonly disconnected: Listeners<[peerId: string]>
@@ -93,10 +94,11 @@ export class Connections {
 
   /** Called when the last usable connection to this peer closes. */
   lost(peerId: string): void {
-    const { redialer, health, gossip, disconnected } = this.#parts
+    const { redialer, seeker, health, gossip, disconnected } = this.#parts
     this.#peers = this.#peers.filter((peer) => peer !== peerId)
     gossip.authors.disconnected(peerId)
     redialer.disconnected(peerId)
+    seeker.disconnected(peerId)
     health.disconnected(peerId)
     disconnected.emit(peerId)
   }

@@ -6,7 +6,7 @@ import type { Connections } from './connections.js'
 /** After every third failed dial, the peer is looked up in the routing table. */
 const LOOKUP_EVERY = 3
 /** The number of failed dials after which one warning is logged. Earlier failures are normal, because the peer may still be starting. */
-const TOLD_AFTER = 5
+export const TOLD_AFTER = 5
 
 interface Wanted {
   failures: number

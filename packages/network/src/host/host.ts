@@ -5,13 +5,14 @@ import { createLibp2p, type Libp2pOptions } from 'libp2p'
 import { BOUNDS } from '../bounds.js'
 import { serveEntrance } from '../entrance/serve-entrance.js'
 import type { Parts } from '../parts.js'
+import { announcedAddresses, loopbackLast } from '../peers/announced-addresses.js'
 import { privateNetwork } from '../pnet/private-network.js'
 import { BoundedDatastore } from './bounded-datastore.js'
 import { boundedMuxer } from './bounded-muxer.js'
 
 /** Starts libp2p, unless it runs. @throws DbClusterError `LISTEN_FAILED` */
 export const startHost = async (parts: Parts): Promise<void> => {
-  const { config, connections, admission, protocols, redialer, health } = parts
+  const { config, connections, admission, protocols, redialer, seeker, health } = parts
   if (connections.libp2p !== undefined) return
   const options = hostOptions(parts)
   // Only nodes load gossipsub and kad-dht.
@@ -28,6 +29,7 @@ export const startHost = async (parts: Parts): Promise<void> => {
     throw listenFailed(error, config.listenAddresses)
   }
   redialer.start()
+  seeker.start()
   health.start()
 }
 
@@ -38,11 +40,13 @@ export const stopHost = async ({
   protocols,
   redialer,
   requests,
+  seeker,
   silence,
 }: Parts): Promise<void> => {
   const { libp2p } = connections
   if (libp2p === undefined) return
   redialer.stop()
+  seeker.stop()
   health.stop()
   gossip.detach()
   connections.libp2p = undefined
@@ -52,12 +56,16 @@ export const stopHost = async ({
   await libp2p.stop()
 }
 
-const hostOptions = ({ config, limit, mismatches, datastore }: Parts): Libp2pOptions => ({
+const hostOptions = ({ config, limit, mismatches, seeker, datastore }: Parts): Libp2pOptions => ({
   start: false,
   privateKey: config.privateKey,
   nodeInfo: { name: 'dbcluster', userAgent: 'dbcluster' },
   datastore: datastore ?? new BoundedDatastore(BOUNDS.notedPeers),
-  addresses: { listen: [...config.listenAddresses], announce: [...config.announceAddresses] },
+  addresses: {
+    listen: [...config.listenAddresses],
+    announce: [...config.announceAddresses],
+    announceFilter: (addresses) => announcedAddresses(addresses, config.advertisedHost),
+  },
   transports: [tcp()],
   connectionEncrypters: [noise()],
   streamMuxers: [boundedMuxer()],
@@ -71,7 +79,10 @@ const hostOptions = ({ config, limit, mismatches, datastore }: Parts): Libp2pOpt
     onMismatch: (address) => mismatches.report(address, 'key'),
     onFirstRelease: (connection) => mismatches.onFirstRelease(connection),
   }),
-  connectionGater: limit.gater(),
+  connectionGater: {
+    ...limit.gater(),
+    denyOutboundEncryptedConnection: (peerId, { remoteAddr }) => seeker.answered(remoteAddr, peerId.toString()),
+  },
   connectionManager: {
     // `ConnectionLimit` decides; libp2p would close connections in use to get below its own limit.
     maxConnections: 2 * config.maxConnections + 2 * BOUNDS.pendingConnections + BOUNDS.knownPeers,
@@ -82,6 +93,8 @@ const hostOptions = ({ config, limit, mismatches, datastore }: Parts): Libp2pOpt
     inboundUpgradeTimeout: BOUNDS.dialTimeoutMs,
     addressDialTimeout: BOUNDS.dialTimeoutMs,
     reconnectRetries: 0,
+    // The given order stays, so a peer's name comes before its IP addresses. Earlier releases announce loopback first.
+    addressSorter: (one, other) => loopbackLast(one.multiaddr, other.multiaddr),
     maxPeerAddrsToDial: 2 * BOUNDS.addressesPerPeer,
   },
   // The health checks do it, over a stream that is open already.

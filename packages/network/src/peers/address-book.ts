@@ -28,6 +28,15 @@ export const parsePeerAddress = (text: string): PeerAddress => {
   throw invalid('has no peer id at its end (/p2p/…)')
 }
 
+/** Whether a text is the multiaddr of a TCP port, without a peer id. */
+export const lacksPeerId = (text: string): boolean => {
+  try {
+    return multiaddr(text).getComponents().at(-1)?.name === 'tcp'
+  } catch {
+    return false
+  }
+}
+
 const ADDRESS_HINT =
   'a peer address looks like /ip4/192.0.2.1/tcp/4001/p2p/12D3Koo…; a node prints its own when it starts'
 

@@ -117,7 +117,8 @@ const lostKeys = (files: readonly string[]): DbClusterError =>
     details: { files },
   })
 
-const decodeNetworkKey = (file: string, text: string): Uint8Array => {
+/** @throws DbClusterError `KEY_INVALID` */
+export const decodeNetworkKey = (file: string, text: string): Uint8Array => {
   try {
     return parseSwarmKey(text)
   } catch (cause) {
@@ -130,7 +131,8 @@ const decodeNetworkKey = (file: string, text: string): Uint8Array => {
   }
 }
 
-const decodeClusterKey = (file: string, text: string): Uint8Array => {
+/** @throws DbClusterError `KEY_INVALID` */
+export const decodeClusterKey = (file: string, text: string): Uint8Array => {
   const digits = text.trim()
   if (/^[0-9a-f]{64}$/i.test(digits)) return new Uint8Array(Buffer.from(digits, 'hex'))
   throw new DbClusterError(

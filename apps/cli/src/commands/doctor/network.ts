@@ -16,7 +16,8 @@ import { createLibp2pTransport } from '@dbcluster/client/libp2p'
 import type { NodeConfig } from '@dbcluster/config'
 import { FIRST_LEVEL, isDbClusterError, type Logger, type NetworkStatus, toDbClusterError } from '@dbcluster/protocol'
 import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
-import { deriveKey, loadOrCreateKeys, type NetworkKeys, readIdentity, readSecretFile } from '@dbcluster/runtime'
+import { deriveKey, type NetworkKeys, readIdentity, readSecretFile } from '@dbcluster/runtime'
+import { publicKeyOf, readNetworkKeys } from '@dbcluster/runtime/internal'
 import { onWarnings } from '../../terminal/warnings.js'
 import { checkWritable, type Finding, failure, tooOld } from './machine.js'
 
@@ -26,7 +27,7 @@ const ANSWER_MS = 10_000
 const STORE_MS = 30_000
 
 interface Membership {
-  /** The bootstrap peers, without this node. */
+  /** The bootstrap peers or founders, without this node. */
   readonly others: readonly string[]
   /** The keys of the network. Undefined if the node will create a new network, and its keys, at its first start. */
   readonly keys: NetworkKeys | undefined
@@ -35,13 +36,17 @@ interface Membership {
 /** Reads the keys in the same way as a node, but never creates missing keys. @throws DbClusterError `KEY_MISSING`, `KEY_INVALID` */
 const readMembership = async ({ node, network, discovery }: NodeConfig, logger: Logger): Promise<Membership> => {
   const identity = await readIdentity(join(node.dataDir, 'keys', 'identity.key'), logger)
-  const others = discovery.bootstrapPeers.filter((peer) => !peer.endsWith(`/p2p/${identity?.peerId}`))
+  const others = [
+    ...discovery.bootstrapPeers.filter((peer) => !peer.endsWith(`/p2p/${identity?.peerId}`)),
+    ...discovery.founders.flatMap(({ name, address }) => (name === node.name ? [] : address)),
+  ]
   const { keyFile: networkKeyFile, clusterKeyFile } = network
   const isNew = identity === undefined && !existsSync(networkKeyFile) && !existsSync(clusterKeyFile)
   const { mayFound } = discovery
-  if (isNew && others.length === 0 && mayFound !== false) return { others, keys: undefined }
-  const files = { networkKeyFile, clusterKeyFile, mayFound }
-  return { others, keys: await loadOrCreateKeys({ ...files, bootstrapPeers: others, firstStart: false, logger }) }
+  const hasSecret = (network.secret ?? network.secretFile) !== undefined
+  if (isNew && !hasSecret && others.length === 0 && mayFound !== false) return { others, keys: undefined }
+  const source = { ...network, networkKeyFile, mayFound, hasFounders: discovery.founders.length > 0 }
+  return { others, keys: await readNetworkKeys({ ...source, bootstrapPeers: others, firstStart: false, logger }) }
 }
 
 /** Checks that the node has the keys that it needs to start. */
@@ -72,7 +77,8 @@ export const checkKeys = async (config: NodeConfig): Promise<Finding> => {
 
 /** Checks that each bootstrap peer responds, has the same keys as this node, and has a clock that shows about the same time. */
 export const checkPeers = async (config: NodeConfig, signal: AbortSignal): Promise<Finding> => {
-  if (config.discovery.bootstrapPeers.length === 0) return NO_PEERS
+  const { bootstrapPeers, founders } = config.discovery
+  if (bootstrapPeers.length + founders.length === 0) return NO_PEERS
   const { others, keys } = await readMembership(config, onWarnings()).catch(() => ({
     others: undefined,
     keys: undefined,
@@ -84,7 +90,11 @@ export const checkPeers = async (config: NodeConfig, signal: AbortSignal): Promi
   if (bad.length === 0)
     return { status: 'ok', message: `${others.length} of ${others.length} answer, with the same keys and time` }
   // Only a new node depends on its bootstrap peers. Later, its metadata has the addresses of all members.
-  const cannotJoin = findings.every(({ isSilent }) => isSilent) && !existsSync(join(config.node.dataDir, 'metadata'))
+  // Founders wait for each other, so one of them must start first.
+  const cannotJoin =
+    founders.length === 0 &&
+    findings.every(({ isSilent }) => isSilent) &&
+    !existsSync(join(config.node.dataDir, 'metadata'))
   const isFailed = cannotJoin || bad.some(({ status }) => status === 'failed')
   return {
     status: isFailed ? 'failed' : 'warning',
@@ -108,6 +118,7 @@ const checkPeer = async (
   const transport = createLibp2pTransport({
     bootstrapPeers: [peer],
     networkKey: keys.networkKey,
+    memberPublicKeys: peer.includes('/p2p/') ? [] : [keys.clusterKey, ...keys.acceptedClusterKeys].map(publicKeyOf),
     connectTimeoutMs: ANSWER_MS,
   })
   const secret = deriveKey(keys.clusterKey, OPERATOR_PURPOSE, 32)
@@ -145,8 +156,9 @@ const checkPeer = async (
   } catch (error) {
     const { code, message } = toDbClusterError(error)
     if (code === 'NETWORK_MISMATCH') return failure(error)
-    const hint =
-      'check that the node runs, that its peer id is right, and that no firewall blocks its port. If the node was removed, replace its address in discovery.bootstrap_peers'
+    const hint = peer.includes('/p2p/')
+      ? 'check that the node runs, that its peer id is right, and that no firewall blocks its port. If the node was removed, replace its address in discovery.bootstrap_peers'
+      : 'check that the node runs with the same keys, that its name resolves here, and that no firewall blocks its port'
     return {
       status: 'warning',
       message: `${peer} does not answer${code === 'NODE_UNREACHABLE' ? '' : `: ${message}`}`,

@@ -68,7 +68,9 @@ const examine = async (options: DoctorOptions, { directory, report, signal }: Ex
     signal.throwIfAborted()
     report.add({ name, ...finding })
   }
-  const isConfigured = options.config !== undefined || options.set.length > 0
+  // In a container, variables may be all the configuration that a node has.
+  const isConfigured =
+    options.config !== undefined || options.set.length > 0 || Boolean(process.env.DBCLUSTER_DISCOVERY__FOUNDERS)
   let config: NodeConfig | undefined
   await check('configuration', () => {
     const loaded = loadNodeConfig({ file: options.config, env: process.env, sets: options.set, directory })

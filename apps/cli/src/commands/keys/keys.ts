@@ -5,6 +5,7 @@ import { DbClusterError, type Logger } from '@dbcluster/protocol'
 import {
   createLogger,
   loadOrCreateKeys,
+  type NetworkKeys,
   ROTATION_STEPS,
   type RotationStep,
   readIdentity,
@@ -13,10 +14,12 @@ import {
 import { Argument, type Command, Option } from 'commander'
 import { stringify } from 'yaml'
 import { chooseDataDir } from '../../connection/choose-data-dir.js'
+import { readKeys, usesSecret } from '../../connection/data-directory.js'
 import type { ProcessInit } from '../../connection/key-connection.js'
 import { keysDirOption } from '../../deprecated.js'
 import { filesOption, listOption, nodeOption } from '../../terminal/options.js'
 import { addApiKeyCommands } from './api-keys.js'
+import { addSecretCommand, ROTATING_A_SECRET } from './secret.js'
 
 interface DataOption {
   readonly dataDir: string
@@ -48,6 +51,7 @@ export const addKeysCommand = (program: Command, environment: ProcessInit): void
   const keys = program.command('keys').description('create and show API keys and the keys of the network')
   const logger = createLogger({ level: 'warn' })
   addApiKeyCommands(keys, environment)
+  addSecretCommand(keys, environment.directory)
   const files = (dataDir: string, dir = join(dataDir, 'keys')) => ({
     networkKeyFile: resolve(environment.directory, dir, 'network.key'),
     clusterKeyFile: resolve(environment.directory, dir, 'cluster.key'),
@@ -75,7 +79,9 @@ export const addKeysCommand = (program: Command, environment: ProcessInit): void
     .addOption(nodeOption())
     .addOption(keysDirOption())
     .action(async ({ dataDir, dir }: Partial<DataOption>) => {
-      process.stdout.write(await describeKeys(files(dir ?? (await chooseDataDir(environment, dataDir)), dir), logger))
+      const chosen = dir ?? (await chooseDataDir(environment, dataDir))
+      const ofSecret = dir === undefined && (await usesSecret(chosen)) ? await readKeys(chosen) : undefined
+      process.stdout.write(await describeKeys(files(chosen, dir), ofSecret, logger))
     })
 
   keys
@@ -86,7 +92,17 @@ export const addKeysCommand = (program: Command, environment: ProcessInit): void
     .addOption(nodeOption())
     .addOption(keysDirOption())
     .action(async (which: 'network' | 'cluster', step: RotationStep, { dataDir, dir }: Partial<DataOption>) => {
-      const { networkKeyFile, clusterKeyFile } = files(dir ?? (await chooseDataDir(environment, dataDir)), dir)
+      const chosen = dir ?? (await chooseDataDir(environment, dataDir))
+      if (dir === undefined && (await usesSecret(chosen))) {
+        throw new DbClusterError(
+          'CONFLICT',
+          `the node of ${chosen} has its keys from a secret, so exchange the secret`,
+          {
+            hint: ROTATING_A_SECRET,
+          },
+        )
+      }
+      const { networkKeyFile, clusterKeyFile } = files(chosen, dir)
       const file = which === 'network' ? networkKeyFile : clusterKeyFile
       process.stdout.write(`${await rotateKey({ which, file, step, logger })}\n${AFTERWARDS[step]}\n`)
     })
@@ -123,11 +139,8 @@ interface KeyFiles {
 const fingerprint = (key: Uint8Array): string =>
   createHash('sha256').update(key).digest('hex').slice(0, FINGERPRINT_DIGITS)
 
-const describeKeys = async (
-  { networkKeyFile, clusterKeyFile, identityFile }: KeyFiles,
-  logger: Logger,
-): Promise<string> => {
-  const { networkKey, clusterKey, acceptedNetworkKeys, acceptedClusterKeys } = await loadOrCreateKeys({
+const readKeyFiles = ({ networkKeyFile, clusterKeyFile }: KeyFiles, logger: Logger): Promise<NetworkKeys> =>
+  loadOrCreateKeys({
     networkKeyFile,
     clusterKeyFile,
     bootstrapPeers: [],
@@ -141,12 +154,17 @@ const describeKeys = async (
       cause: error,
     })
   })
-  const identity = await readIdentity(identityFile, logger)
+
+const describeKeys = async (files: KeyFiles, ofSecret: NetworkKeys | undefined, logger: Logger): Promise<string> => {
+  const { networkKey, clusterKey, acceptedNetworkKeys, acceptedClusterKeys } =
+    ofSecret ?? (await readKeyFiles(files, logger))
+  const origin = (file: string): string => (ofSecret === undefined ? file : 'from the secret')
+  const identity = await readIdentity(files.identityFile, logger)
   const accepted = (keys: readonly Uint8Array[]): string =>
     keys.map((key) => `\n             accepted too: fingerprint ${fingerprint(key)}`).join('')
   return [
-    `network key  ${networkKeyFile}  fingerprint ${fingerprint(networkKey)}${accepted(acceptedNetworkKeys)}`,
-    `cluster key  ${clusterKeyFile}  fingerprint ${fingerprint(clusterKey)}${accepted(acceptedClusterKeys)}`,
+    `network key  ${origin(files.networkKeyFile)}  fingerprint ${fingerprint(networkKey)}${accepted(acceptedNetworkKeys)}`,
+    `cluster key  ${origin(files.clusterKeyFile)}  fingerprint ${fingerprint(clusterKey)}${accepted(acceptedClusterKeys)}`,
     `peer id      ${identity?.peerId ?? 'none yet: the node makes its identity at its first start'}`,
     '',
   ].join('\n')

@@ -1,0 +1,1 @@
+export { memberPublicKey } from './admission/member-keys.js'
