@@ -5,7 +5,7 @@ import { multiaddr } from '@multiformats/multiaddr'
 import type { Network, NetworkInit } from '../src/index.js'
 import { memberPublicKey } from '../src/internal.js'
 import { announcedAddresses } from '../src/peers/announced-addresses.js'
-import { Hosts, MEMBER_KEY, text, until } from './helpers/hosts.js'
+import { Hosts, MEMBER_KEY, type TestHost, text, until } from './helpers/hosts.js'
 
 const OTHER_KEY = new Uint8Array(32).fill(5)
 const hosts = new Hosts()
@@ -21,7 +21,7 @@ const linked = (one: Network, other: Network): Promise<void> => until(() => one.
 
 /** Stands for a name whose record changes: each new connection goes to the host that it leads to now. */
 const createName = async () => {
-  const name = { address: '', dials: 0, leadsTo: undefined as Network | undefined }
+  const name = { address: '', dials: 0, leadsTo: undefined as TestHost | undefined }
   const server = createServer((socket) => {
     name.dials += 1
     if (name.leadsTo === undefined) return void socket.destroy()
