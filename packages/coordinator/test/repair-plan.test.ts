@@ -45,6 +45,14 @@ describe('the next step of a repair', () => {
     expect(plan(voters, { newcomerReady: true })).toMatchObject({ kind: 'remove', raftId: 'c' })
   })
 
+  test.each([
+    ['has left the network', {}, { hasLeft: true }],
+    ['is not connected', { isConnected: true }, {}],
+  ])('removes a dead voter whose node %s before one whose node may only have stalled', (_, stalled, gone) => {
+    const voters = [voter('a'), voter('b', 'dead', stalled), voter('c', 'dead', gone)]
+    expect(plan(voters, { newcomerReady: true })).toMatchObject({ kind: 'remove', raftId: 'c' })
+  })
+
   test('has a third join before a leader of two, whose node is dead, strikes itself off', () => {
     const two = [voter('a'), voter('b', 'dead')]
     const led = { leaderRaftId: 'b', wanted: 2 }

@@ -34,10 +34,22 @@ export const standingsOf = (
     const isReplaced = subject !== undefined && subject.raftId !== raftId && placed.some((one) => one.raftId === raftId)
     const barsPorts = status === 'lost' && state?.former !== undefined
     const isLost = isReplaced || status === 'lost'
-    const condition = isLost ? 'dead' : conditionOf(view, raftId)
+    // The voter's node has lost its metadata store or left the roster. Even if that node is back, it has forgotten this replica.
+    const hasLeft = !view.context.members.some((member) => raftId.startsWith(`${member.peerId}.${member.incarnation}.`))
+    const condition = isLost || hasLeft ? 'dead' : nodeCondition(view, peerId)
+    const isConnected = view.context.isLive(peerId)
     const host = placed.find((one) => one.raftId === raftId)?.host
     const caughtUp = status === 'active'
-    return { raftId, condition, caughtUp, isLost, barsPorts, ...candidateOf(view.context, peerId, host) }
+    return {
+      raftId,
+      condition,
+      caughtUp,
+      isLost,
+      hasLeft,
+      isConnected,
+      barsPorts,
+      ...candidateOf(view.context, peerId, host),
+    }
   })
   const move = pendingMove(record)
   if (move === undefined || !view.context.isMember(move.to) || nodeCondition(view, move.to) !== 'sound') return voters
@@ -76,13 +88,6 @@ export const candidates = (
 export const nodesUp = (voters: readonly VoterStanding[]): readonly string[] => {
   const up = voters.filter(({ condition }) => condition === 'sound' || condition === 'leaving')
   return up.map(({ peerId }) => peerId).sort()
-}
-
-const conditionOf = (view: NetworkView, raftId: string): VoterCondition => {
-  const { members } = view.context
-  const isKnown = members.some((member) => raftId.startsWith(`${member.peerId}.${member.incarnation}.`))
-  // `isKnown` is false if the voter's node lost its metadata store or left the roster. Even if that node is back, it has forgotten this replica.
-  return isKnown ? nodeCondition(view, peerOfRaftId(raftId)) : 'dead'
 }
 
 /** Classifies a node as `dead`, `away` (not responding), `leaving` (being drained) or `sound` (healthy). */

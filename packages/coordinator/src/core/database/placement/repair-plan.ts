@@ -18,6 +18,10 @@ export interface VoterStanding extends Candidate {
   readonly caughtUp: boolean
   /** Whether its node reports that the replica is gone. Unlike a voter on a dead node, it never votes again. */
   readonly isLost?: boolean
+  /** Whether the roster lacks the store that made this replica. */
+  readonly hasLeft?: boolean
+  /** Whether its node is connected. A dead node that is connected may only have stalled. */
+  readonly isConnected?: boolean
   /** Whether this voter has lost its data but still reserves its Raft ports. It may have to be removed first, to free ports for its replacement. */
   readonly barsPorts?: boolean
   /** The node to which the replica is being moved. */
@@ -54,10 +58,7 @@ export type RepairMove =
  */
 export const planRepair = (facts: RepairFacts): RepairMove => {
   const { voters, wanted, newcomerReady } = facts
-  // A lost voter goes first. The rqlited of a dead node may still vote, and without it the lost one would be needed for a majority.
-  const dead = voters
-    .filter((voter) => voter.condition === 'dead')
-    .sort((a, b) => Number(b.isLost ?? false) - Number(a.isLost ?? false) || byId(a, b))
+  const dead = voters.filter((voter) => voter.condition === 'dead').sort((a, b) => hopeOf(a) - hopeOf(b) || byId(a, b))
   if (voters.length > wanted) return surplusMove(facts, dead)
   const [firstDead] = dead
   const staysForNow = isLeaderOfTwo(facts, firstDead)
@@ -66,6 +67,16 @@ export const planRepair = (facts: RepairFacts): RepairMove => {
   const leaves = voters.some((voter) => voter.condition === 'leaving')
   if (voters.length < wanted || leaves || staysForNow) return newcomerReady ? { kind: 'join' } : { kind: 'seek' }
   return { kind: 'nothing' }
+}
+
+/**
+ * How likely a dead voter is to vote again, from 0 (never). The least likely one goes first. If another one went, the cluster would need
+ * the hopeless voter for its majority.
+ */
+const hopeOf = ({ isLost, hasLeft, isConnected }: VoterStanding): number => {
+  if (isLost) return 0
+  if (hasLeft) return 1
+  return isConnected ? 3 : 2
 }
 
 /**
