@@ -2,11 +2,11 @@ import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { MachineLoad } from '@dbcluster/base'
-import { admissionWait, type Coordinator, createCoordinator, followRoster } from '@dbcluster/coordinator'
+import { type Coordinator, createCoordinator, followRoster } from '@dbcluster/coordinator'
 import { createCopies } from '@dbcluster/copies'
 import { addProcessMetrics } from '@dbcluster/gateway'
 import { type Inviter, openInviter } from '@dbcluster/join'
-import { hasStoreAside, openStore } from '@dbcluster/metadata'
+import { openStore } from '@dbcluster/metadata'
 import { createMonitor, createNodeMetrics, LogTap, type Monitor, serveMetrics } from '@dbcluster/monitor/node'
 import { createNetPortProbe, createPortAllocator, rangeSize } from '@dbcluster/ports'
 import { openLeaseMemory, QueryGates, QueryService, Throttle } from '@dbcluster/query'
@@ -38,7 +38,7 @@ import {
 import { RAW_FORMS } from '@dbcluster/serving/internal'
 import { createSqlPlanner } from '@dbcluster/sql'
 import { announceStart } from './announce-start.js'
-import { coordinatorInitOf } from './coordinator-init.js'
+import { coordinatorInitOf, isFounder } from './coordinator-init.js'
 import { describeSelf } from './describe-self.js'
 import { afterDormancy, awakeOn, stopOrphans } from './dormancy.js'
 import { fileFetcher, serveFiles } from './exchange-files.js'
@@ -58,6 +58,7 @@ import { removeLeftovers } from './remove-leftovers.js'
 import { replicaSecrets } from './replica-secrets.js'
 import { serveQueries } from './serve-queries.js'
 import { VERSION } from './version.js'
+import { whyNotReady } from './why-not-ready.js'
 
 /** Most requests end within this time. The node hands its leaders over without waiting for the others. */
 const HTTP_HEAD_START_MS = 1_000
@@ -84,7 +85,6 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   const markDataLevel = openDataLevel(dataDir, logger)
   const periodMs = timingOf(config.rqlite.timing).electionMs
   const leaseMemory = await openLeaseMemory(join(dataDir, 'leases.json'), periodMs, logger)
-  const { mayFound = true } = config.discovery
   const { keys, identity, others } = await openKeys(config, logger)
   const { path: configuredPath, allowEmbedded } = config.rqlite
   const binary = await selectRqlited(
@@ -199,7 +199,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
       rqliteVersion: binary.version,
       machine: { measureMachine, measureProcessTree, listeningPorts },
       ports: { total: portPairs, free: (taken) => ports.free(taken) },
-      admissionWait: () => coordinator.upgradeWait ?? admissionWait(coordinator.roster, network.connectedPeers()),
+      admissionWait: () => coordinator.upgradeWait ?? coordinator.admissionWait,
     },
     {
       explain: (principal, database, sql) => query.queryPlan(principal, database, sql),
@@ -252,8 +252,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   serveFiles(network, coordinator, replicas)
   serveQueries(network, coordinator, query)
   const serving = openServing(init, readers, { query, reader, monitor, coordinator, network, logger })
-  // The first node has no bootstrap peers. If it has given its store up, it waits for the others to connect.
-  const founder = mayFound && others.length === 0 && !(await hasStoreAside(metadataOf(dataDir)))
+  const founder = await isFounder(config, others)
   await limitHeapGrowth(coordinator, () => coordinator.start({ founder }))
   onStop(() => coordinator.stop())
   await markDataLevel(coordinator.level)
@@ -290,7 +289,8 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   if (httpUrl !== undefined) logger.info('The HTTP API is served', { url: httpUrl })
   onStop(() => serving && Promise.race([serving.stop(), pause(HTTP_HEAD_START_MS, undefined, { ref: false })]))
   const sources = serving === undefined ? [metrics.registry] : [metrics.registry, serving]
-  if (config.metrics.listen !== undefined) onStop(await serveMetrics(sources, config.metrics.listen))
+  const { listen } = config.metrics
+  if (listen !== undefined) onStop(await serveMetrics(sources, listen, () => whyNotReady({ coordinator, network })))
   onStop(await disk.start(() => coordinator.refreshSelf()))
   coordinator.refreshSelf()
   await announceStart(config, { coordinator, network, httpUrl, logger })

@@ -26,7 +26,8 @@ export interface AdmissionLimits {
 export interface AdminComponents extends DatabaseComponents {
   readonly coordinator: DatabaseComponents['coordinator'] &
     Pick<Coordinator, 'databases' | 'nodes' | 'roster' | 'admitted' | 'key' | 'keys'> &
-    Pick<Coordinator, 'countDatabases' | 'records' | 'requireLevel' | 'upgradeWait' | 'hasCaughtUp'>
+    Pick<Coordinator, 'countDatabases' | 'records' | 'requireLevel' | 'upgradeWait' | 'hasCaughtUp'> &
+    Partial<Pick<Coordinator, 'admissionWait'>>
   /** The directory in which the coordinator finds seeds: the files that new databases start from. Each is named `ID.sqlite`. */
   readonly seedsDirectory: string
   /** Measures the disk space that each replica on this node uses. */

@@ -26,7 +26,8 @@ describe('a node that waits to be admitted', () => {
     expect(logged(newcomer, WAITS)).toHaveLength(2)
     expect(logged(newcomer, ADMITTED)).toEqual([])
 
-    cluster.add('NodeB', { ...EMPTY_MEMORY, roster: rosterOf(['NodeA', 'NodeB', 'NodeC']) })
+    for (const peerId of ['NodeB', 'NodeC'])
+      cluster.add(peerId, { ...EMPTY_MEMORY, roster: rosterOf(['NodeA', 'NodeB', 'NodeC']) })
     cluster.pass(10 * MINUTE_MS)
     expect(logged(newcomer, ADMITTED)).toHaveLength(1)
     expect(logged(newcomer, WAITS)).toHaveLength(2)
@@ -40,12 +41,35 @@ describe('a node that waits to be admitted', () => {
     expect(logged(newcomer, WAITS)).toEqual([])
   })
 
+  test('stays out while a member of three is down, until an operator has forgotten that member', () => {
+    const cluster = LocalCluster.of(['NodeA', 'NodeB', 'NodeC'])
+    cluster.drop('NodeC')
+    const emptied = cluster.add('NodeD', EMPTY_MEMORY)
+    cluster.pass(MINUTE_MS)
+    expect(emptied.core.admitted).toBe(false)
+    expect(logged(emptied, WAITS)[0]?.fields).toEqual({
+      reason: 'NodeC is down, so with a further member, one more loss would end the majority',
+      advice: expect.stringContaining('dbcluster node forget'),
+    })
+    cluster.node('NodeA').dispatch({ type: 'asked', askId: 'forget', request: { kind: 'forget', peerId: 'NodeC' } })
+    cluster.pass(2_000)
+    expect(emptied.core.roster?.members.map(({ peerId }) => peerId)).toEqual(['NodeA', 'NodeB', 'NodeD'])
+  })
+
+  test('is admitted beside a member that is down, if the network then survives one more loss', () => {
+    const cluster = LocalCluster.of(['NodeA', 'NodeB', 'NodeC', 'NodeD'])
+    cluster.drop('NodeD')
+    const newcomer = cluster.add('NodeE', EMPTY_MEMORY)
+    cluster.pass(2_000)
+    expect(newcomer.core.admitted).toBe(true)
+  })
+
   const full = Array.from({ length: LIMITS.rosterMembers }, (_, index) => `Node${index}`)
   test.each([
     [undefined, [], 'no node of the network is connected'],
     [undefined, ['NodeB'], 'no connected node is a member of a network'],
     [['NodeA', 'NodeB'], ['NodeA', 'an app'], '1 of the 2 members are connected, and a majority must agree'],
-    [['NodeA', 'NodeB', 'NodeC'], ['NodeA', 'NodeB'], 'the members have not agreed yet'],
+    [['NodeA', 'NodeB'], ['NodeA', 'NodeB'], 'the members have not agreed yet'],
     [full, full, 'the network has 64 members, which is the maximum'],
   ])('with the members %j, connected to %j, says why', (members, connected, reason) => {
     expect(admissionWait(members === undefined ? undefined : rosterOf(members), connected).reason).toBe(reason)

@@ -114,7 +114,6 @@ describe('the level of the network', () => {
     const cluster = networkOf(NEW)
     cluster.drop('NodeC')
     start(cluster, 'NodeD', NEXT)
-    expect(cluster.node('NodeD').core.admitted).toBe(true)
     expect(levels(cluster)).toEqual([6, 6, 6])
   })
 

@@ -17,12 +17,14 @@ const entryOf = (name: string): AcceptorEntry => ({
 })
 
 /** Each member lacks another third of the names, so a copy needs two of them. */
+const startMember = (cluster: LocalCluster, peerId: string): void => {
+  const acceptors = NAMES.filter((_, at) => at % 3 !== MEMBERS.indexOf(peerId)).map(entryOf)
+  cluster.add(peerId, { ...EMPTY_MEMORY, acceptors, roster: rosterOf(MEMBERS) })
+}
+
 const crowded = (): LocalCluster => {
   const cluster = new LocalCluster()
-  for (const [index, peerId] of MEMBERS.entries()) {
-    const acceptors = NAMES.filter((_, at) => at % 3 !== index).map(entryOf)
-    cluster.add(peerId, { ...EMPTY_MEMORY, acceptors, roster: rosterOf(MEMBERS) })
-  }
+  for (const peerId of MEMBERS) startMember(cluster, peerId)
   cluster.run()
   return cluster
 }
@@ -67,13 +69,15 @@ describe('a change of the roster with many names', () => {
     expect(stores).toBe(PAGES + 1)
   })
 
-  test('is made by another member when the proposer dies in the middle', () => {
+  test('is made again when the proposer dies in the middle, and restarts', () => {
     const cluster = crowded()
     let stores = 0
     cluster.hold = (letter) => isA('NODE_ACCEPTOR_STORE')(letter) && ++stores === 2
     const newcomer = cluster.add('NodeD', EMPTY_MEMORY)
     cluster.run()
-    cluster.drop(cluster.held[0]?.from ?? '')
+    const proposer = cluster.held[0]?.from ?? ''
+    cluster.drop(proposer)
+    startMember(cluster, proposer)
     cluster.pass(8_000)
     expect(newcomer.core.admitted).toBe(true)
     expect(remembered(cluster, 'NodeD')).toBe(NAMES.length)

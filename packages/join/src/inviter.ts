@@ -40,7 +40,7 @@ export interface InviterInit {
 
 /** What an {@link Inviter} works with. */
 export interface InviterComponents {
-  readonly coordinator: Pick<Coordinator, 'roster' | 'admitted' | 'nodes'>
+  readonly coordinator: Pick<Coordinator, 'roster' | 'admitted' | 'nodes' | 'admissionRisk'>
   readonly network: Pick<Network, 'peerId' | 'multiaddrs' | 'connectedPeers'>
   readonly audit: AuditLog
   readonly logger: Logger
@@ -72,6 +72,9 @@ export class Inviter {
   /** @throws DbClusterError `NOT_ADMITTED`, `CONFLICT`, `OVERLOADED`, `STORE_WRITE_FAILED` */
   async invite(role: JoinRole, hash: string): Promise<InviteResult> {
     const networkId = this.#requireNetwork()
+    const risk = role === 'node' ? this.#components.coordinator.admissionRisk : undefined
+    if (risk !== undefined)
+      throw new DbClusterError('CONFLICT', `the network admits no node now: ${risk.reason}`, { hint: risk.advice })
     const invitation = await this.#invitations.add({ role, hash, keys: fingerprintOf(this.#init.keys) })
     return { inviter: this.#ownAddress(), network_id: networkId, expires_at: timeOf(invitation) }
   }

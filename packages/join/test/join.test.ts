@@ -50,7 +50,10 @@ const freePort = async (): Promise<number> => {
 }
 
 /** Also after a restart: it knows only what is on disk. */
-const startInviter = async (init: Partial<InviterInit> = {}): Promise<void> => {
+const startInviter = async (
+  init: Partial<InviterInit> = {},
+  admissionRisk?: { reason: string; advice: string },
+): Promise<void> => {
   const port = await freePort()
   const shared = {
     node: [{ path: ['backup', 's3_bucket'], value: 'bucket' }],
@@ -60,7 +63,7 @@ const startInviter = async (init: Partial<InviterInit> = {}): Promise<void> => {
   inviter = await openInviter(
     { dataDir, keys, shared, address: '127.0.0.1', raftPorts: { start: port, end: port }, ...init },
     {
-      coordinator: { roster, admitted: true, nodes: () => [] },
+      coordinator: { roster, admitted: true, nodes: () => [], admissionRisk },
       network,
       audit: { record: (entry) => void audited.push(entry) },
       logger,
@@ -292,4 +295,10 @@ test('the inviter reports a closed port, one on which another program answers, a
   expect(decodeMessage(answer)).toMatchObject({
     faults: ['ECONNREFUSED', 'another program answers there', 'another program answers there'],
   })
+})
+
+test('no node is invited while its admission would endanger the majority, but a gateway is', async () => {
+  await startInviter({}, { reason: 'three is down', advice: 'forget it' })
+  await expect(invite()).rejects.toMatchObject({ code: 'CONFLICT', hint: 'forget it' })
+  expect(await invite('gateway')).toMatchObject({ role: 'gateway' })
 })

@@ -11,7 +11,7 @@ import { DbClusterError } from './errors.js'
  * | 3 | 0.3.0 | reports of usage, health and capacity; `peek` in forwarded reads; read leases for followers; open transactions without foreign keys; settings of imports, and `spreadsheet` in exports; views that read the clock; settings in records, with `origin` in decrees and the messages `DATABASE_SETTINGS_*`; zones, disks, repairs and the balancer in the record of a node, and moves of replicas; names that begin with a digit; pages of the inventory; claims and earlier addresses of replicas; places in the record of a node, `waits` in the state of a replica, and drains for a place; the history, images, branches, `expires_at`, and `settings` in decrees |
  * | 4 | 0.4.0 | votes on the guards of a database, and seals that end with their import; ids and lists of jobs, promotions, and previews of restores; sign-ups, and creations on a majority; reserved names; the identity of the backup store; the setting `integer_arguments`; standing leases; live queries; packs of the history and reports on them; encrypted stores; named keys, keys and tokens that end with their database, and erasure; `ALTER COLUMN`, vector indexes and `uuid()` in definitions; idempotency keys; `match` and `exclude` in lists; differences of schemas, `sort` of statements and `minRows` of the history |
  * | 5 | 0.5.0 | proofs in writes, and repairs of replicas that missed one; the outcome of an open transaction; vector indexes with a type in quotes, or with texts that are not JSON; remote reads; hashes of an acceptor's pages; creation by files, with run 0 and replicas without ports; copies of sleeping replicas; embedded replicas, with `sync` in records; stamps of schemas, and `template` and `branchPoint` in decrees; an erasure with copies, and `owners` in decrees; narrow tokens; requests to fill a history |
- * | 6 | 0.6.0 | checksums of replicas, with findings in their states, and comparisons of awake ones; marks and reports of set-backs, ids of lives, and starts in counts; questions about quarantines; `ancestors`, `branchPoints` and `templateGeneration` in decrees, and previews of erasures; heartbeats with only the changed reports; raw requests, instead of remote reads; logs of pages that are saved or handed over at a stop; random values in triggers |
+ * | 6 | 0.6.0 | checksums of replicas, with findings in their states, and comparisons of awake ones; marks and reports of set-backs, ids of lives, and starts in counts; questions about quarantines; `ancestors`, `branchPoints` and `templateGeneration` in decrees, and previews of erasures; heartbeats with only the changed reports; raw requests, instead of remote reads; logs of pages that are saved or handed over at a stop; random values in triggers; the message `NODE_FOUNDING`, and replacements of nodes by name |
  */
 export const LEVEL = 6
 
@@ -47,6 +47,9 @@ export const POOL_LEVEL = 6
 
 /** The level from which a node that stops hands its logs of pages over, or saves them. */
 export const KEPT_PAGE_LOGS_LEVEL = 6
+
+/** The level from which nodes with equal configurations found a network, and an empty node replaces the member of its name. */
+export const EQUAL_NODES_LEVEL = 6
 
 /** The level of a node that announces none, and of data without a mark. */
 export const FIRST_LEVEL = 1

@@ -50,7 +50,11 @@ export const networkStatus = (
   const [first, ...others] = up.flatMap(({ peer_id }) => infos.get(peer_id)?.repairs ?? [])
   if (coordinator.upgradeWait !== undefined) return { nodes, level, waiting: coordinator.upgradeWait }
   if (coordinator.admitted) return { nodes, level, ...(first && { repairs: others.reduce(addProgress, first) }) }
-  return { nodes, level, waiting: admissionWait(coordinator.roster, network.connectedPeers()) }
+  return {
+    nodes,
+    level,
+    waiting: coordinator.admissionWait ?? admissionWait(coordinator.roster, network.connectedPeers()),
+  }
 }
 
 /** Returns the network's status. An operator also sees what each drained node still keeps in its quarantine folder. */

@@ -58,6 +58,8 @@ const DEFAULTS = {
 export type CoordinatorConfig = Readonly<typeof DEFAULTS> & {
   /** Major version of this node's rqlited; fixed in the record of a database at its creation. */
   readonly rqliteMajor: number
+  /** The names of the nodes that found the network together. With none, `started.founder` founds it alone. @default none @internal */
+  readonly founders?: readonly string[]
   /** Whether the hosts of all nodes can write and fetch the files of replicas. @default false @internal */
   readonly createByFiles?: boolean
   /** How many replicas start at the same time, and how many fall asleep. At least 2. @default 4 @internal */

@@ -128,6 +128,11 @@ export abstract class CoreContext {
     for (const { peerId } of this.members) this.send(peerId, message)
   }
 
+  /** @internal The names in `discovery.founders`. */
+  get founders(): readonly string[] {
+    return this.config.founders ?? []
+  }
+
   get members(): readonly RosterMember[] {
     return this.roster?.members ?? []
   }

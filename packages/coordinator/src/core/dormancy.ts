@@ -11,6 +11,7 @@ import type { Parts } from './parts.js'
 export const DORMANT_PARTS = [
   'rosterChanges',
   'levels',
+  'founding',
   'membership',
   'setBack',
   'sync',

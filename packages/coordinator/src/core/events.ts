@@ -86,6 +86,10 @@ export interface OldDisk {
 export interface Memory {
   readonly roster?: Roster | undefined
   readonly rosterVote?: RosterVote | undefined
+  /** Level 6. The first roster of a network that several founders open together. @internal */
+  readonly draft?: Roster | undefined
+  /** Whether this store was ever removed from the roster. @default false @internal */
+  readonly wasRemoved?: boolean
   readonly acceptors: readonly AcceptorEntry[]
   readonly records: readonly MetadataRecord[]
   readonly replicas: readonly LocalReplica[]

@@ -88,6 +88,7 @@ const MESSAGES: { readonly [T in NodeMessageType]: MessageHandler<T> } = {
     replicas.update(message, (pass) => onNoted(pass, from, message.question))
   }),
   NODE_JOIN_REQUEST: ({ membership }, from, message) => membership.onJoinRequest(from, message),
+  NODE_FOUNDING: ({ founding }, from, message) => founding.onReport(from, message),
   NODE_ROSTER: ({ membership }, from, { roster }) => membership.adopt(roster, from),
   NODE_LEVEL: ({ levels }, from, { level }) => levels.onLevel(from, level),
   NODE_ROSTER_PROPOSE: ({ rosterChanges }, from, message) => rosterChanges.onPropose(from, message),
@@ -239,9 +240,10 @@ const EVENTS: { readonly [T in CoordinatorEvent['type']]: EventHandler<T> } = {
     context.info = withLevel(info)
   },
   peerConnected: onConnected,
-  peerDisconnected: ({ context, levels, replicas }, { peerId }) => {
+  peerDisconnected: ({ context, levels, founding, replicas }, { peerId }) => {
     context.connected.delete(peerId)
     levels.onDisconnected(peerId)
+    founding.onDisconnected(peerId)
     // A local replica may be waiting for a replica on the disconnected node.
     for (const { saved } of replicas.awake()) replicas.update(saved.name)
   },

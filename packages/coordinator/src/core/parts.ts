@@ -13,12 +13,14 @@ import { Leases } from './network/consensus/leases.js'
 import { Voting } from './network/consensus/voting.js'
 import { Health } from './network/health.js'
 import { Clones } from './network/roster/clones.js'
+import { Founding } from './network/roster/founding.js'
 import { Levels } from './network/roster/levels.js'
 import { Membership } from './network/roster/membership.js'
 import { RosterChanges } from './network/roster/roster-changes.js'
 import { SetBack } from './network/roster/set-back.js'
 import { Sync } from './network/sync.js'
 import { Places } from './places/places.js'
+import { Readiness } from './readiness.js'
 import { Replicas } from './reconcile/replicas.js'
 import { RepairQueue } from './repair/repair-queue.js'
 import { declineReason } from './replica/decline-reason.js'
@@ -53,7 +55,11 @@ export const createParts = (context: CoreContext, memory: Memory) => {
   })
   const sync: Sync = new Sync(context, { levels, setBack, onSynced: () => replicas.onSynced() })
   const rosterChanges: RosterChanges = new RosterChanges(context, memory.rosterVote, (next) => membership.adopt(next))
-  const membership = new Membership(context, { levels, sync, rosterChanges })
+  const founding: Founding = new Founding(context, memory.draft, (roster) => {
+    levels.onFounded()
+    membership.adopt(roster)
+  })
+  const membership = new Membership(context, memory.wasRemoved, { levels, sync, rosterChanges, founding, health })
   const places: Places = new Places(context, (about, apply) => replicas.update(about, apply))
   const replicas = new Replicas(context, memory.replicas, { places, health, sync, leases, creations })
   const moves = new Moves(context, { replicas, health })
@@ -68,6 +74,7 @@ export const createParts = (context: CoreContext, memory: Memory) => {
   return {
     rosterChanges,
     levels,
+    founding,
     membership,
     creations,
     firstWakes,
@@ -86,6 +93,7 @@ export const createParts = (context: CoreContext, memory: Memory) => {
     moves,
     balancer,
     repairs,
+    readiness: new Readiness(context, { health, replicas, sync }),
   }
 }
 

@@ -1,18 +1,11 @@
-import type { NameRange } from '@dbcluster/metadata'
 import type { IncomingMessage } from '@dbcluster/network'
 import {
   createNodeMessageChecker,
-  type DatabaseRecord,
   type DbClusterError,
-  FIRST_LEVEL,
-  type KeyRecord,
   METADATA_TOPIC,
-  type NetworkStatus,
   NODE_PROTOCOL,
   type NodeInfo,
   type NodeMessage,
-  type NodeRecord,
-  type Roster,
   readVersion,
   toDbClusterError,
   versionTooOld,
@@ -22,10 +15,8 @@ import { type CoordinatorInit, resolveConfig } from '../core/config.js'
 import { CoordinatorCore } from '../core/core.js'
 import type { CoordinatorEvent } from '../core/events.js'
 import { withLevel } from '../core/network/roster/levels.js'
-import type { PlaceCounts } from '../core/places/places.js'
-import type { OwnReplica } from '../core/replica/awake-because.js'
-import { DeprecatedMethods } from '../deprecated.js'
 import type { CoordinatorComponents, EffectOf } from './components.js'
+import { CoordinatorView } from './coordinator-view.js'
 import { EffectPerformer, type Notification } from './effects.js'
 import { createEncoder } from './encoder.js'
 import { interrupted, isStopping } from './interrupted.js'
@@ -45,7 +36,7 @@ export type ChangeListener = (change: EffectOf<'recordChanged' | 'rosterChanged'
  * Agrees with the other nodes on where databases live, and manages the local replicas. This class is only the shell: it passes
  * events to the core, which decides, and carries out the core's effects.
  */
-export class Coordinator extends DeprecatedMethods {
+export class Coordinator extends CoordinatorView {
   readonly #init: CoordinatorInit
   readonly #components: CoordinatorComponents
   readonly #performer: EffectPerformer
@@ -56,7 +47,6 @@ export class Coordinator extends DeprecatedMethods {
   readonly #pool = new ValuePool()
   readonly #encode = createEncoder()
   #backupStore: string | undefined
-  #core: CoordinatorCore | undefined
   #unsubscribe: (() => void)[] = []
   #cancelTimer: () => void = () => {}
 
@@ -79,7 +69,7 @@ export class Coordinator extends DeprecatedMethods {
     if (memory.level !== undefined && memory.level > known)
       throw versionTooOld('the metadata store', memory.level, known)
     const self = { peerId: messenger.peerId, incarnation }
-    this.#core = new CoordinatorCore({ config: resolveConfig(this.#init), self, host: ports.host, memory })
+    this.core = new CoordinatorCore({ config: resolveConfig(this.#init), self, host: ports.host, memory })
     const receive = (message: IncomingMessage): void => this.#receive(message)
     this.#unsubscribe = [
       messenger.handleMessages(NODE_PROTOCOL, receive),
@@ -106,7 +96,7 @@ export class Coordinator extends DeprecatedMethods {
   announceStore(id: string): void {
     if (id === this.#backupStore) return
     this.#backupStore = id
-    const info = this.#core?.info
+    const info = this.core?.info
     if (info !== undefined) this.#dispatch({ type: 'selfChanged', info: this.#withStore(info) })
   }
 
@@ -122,7 +112,7 @@ export class Coordinator extends DeprecatedMethods {
     this.#unsubscribe = []
     this.#cancelTimer()
     await this.#performer.close()
-    this.#core = undefined
+    this.core = undefined
     this.#refuseCallers(isStopping())
   }
 
@@ -134,7 +124,7 @@ export class Coordinator extends DeprecatedMethods {
   async ask<K extends CallerRequest['kind']>(
     request: CallerRequest & { readonly kind: K },
   ): Promise<ReturnType<CallerRequests[K]>> {
-    if (this.#core === undefined) throw isStopping()
+    if (this.core === undefined) throw isStopping()
     const askId = this.#components.randomHex(16)
     const result = await new Promise<CallerResult>((resolve) => {
       this.#callers.set(askId, { kind: request.kind, answer: resolve })
@@ -144,92 +134,14 @@ export class Coordinator extends DeprecatedMethods {
     return result as ReturnType<CallerRequests[K]>
   }
 
-  /** A usable database: established and not deleted. */
-  database(name: string): DatabaseRecord | undefined {
-    const record = this.record(name)
-    return record?.established === true && !record.deleted ? record : undefined
-  }
-
-  /** The record of this name, also that of a creation or a tombstone. */
-  record(name: string): DatabaseRecord | undefined {
-    return this.#core?.table.database(name)
-  }
-
-  /** Usable databases whose internal name begins with `prefix`, sorted. */
-  databases(prefix: string, range?: NameRange): readonly DatabaseRecord[] {
-    return this.#core?.table.usableDatabases(prefix, range) ?? []
-  }
-
-  /** The records of all names that begin with `prefix`, also creations and tombstones, sorted. */
-  records(prefix: string): readonly DatabaseRecord[] {
-    return this.#core?.table.databases(prefix) ?? []
-  }
-
-  /** How many usable databases an app has, or all apps together. */
-  countDatabases(app?: string): number {
-    return this.#core?.table.countUsable(app) ?? 0
-  }
-
-  ownReplica(name: string): OwnReplica {
-    return this.#core?.ownReplica(name) ?? { awakeBecause: undefined, leaderless: false }
-  }
-
-  /** This node's places for awake replicas; undefined unless it runs. */
-  get places(): PlaceCounts | undefined {
-    return this.#core?.parts.places.counts
-  }
-
-  /** @internal The members that wait with an old disk, and those that run twice. */
-  get doubtedMembers(): Readonly<Record<'old' | 'cloned', readonly string[]>> | undefined {
-    return this.#core?.parts.setBack.doubtedMembers
-  }
-
-  nodes(): readonly NodeRecord[] {
-    return this.#core?.table.nodes() ?? []
-  }
-
-  /** What is known of an API key, revoked ones included. */
-  key(id: string): KeyRecord | undefined {
-    return this.#core?.table.key(id)
-  }
-
-  /** All API keys, sorted by id. */
-  keys(): readonly KeyRecord[] {
-    return this.#core?.table.keys() ?? []
-  }
-
-  get roster(): Roster | undefined {
-    return this.#core?.roster
-  }
-
-  get admitted(): boolean {
-    return this.#core?.admitted ?? false
-  }
-
-  /** @internal Whether this node is a member, and its metadata has matched that of a majority since its start. */
-  get hasCaughtUp(): boolean {
-    return this.admitted && this.#core?.parts.sync.synced === true
-  }
-
-  /** The level of the network. This node sends and stores nothing of a higher one. */
-  get level(): number {
-    return this.#core?.level ?? FIRST_LEVEL
-  }
-
-  /** @internal Why this node is dormant in its network, and what its operator can do. */
-  get upgradeWait(): NetworkStatus['waiting'] {
-    return this.#core?.parts.levels.upgradeWait
-  }
-
-  /** Call this before using what a level has added. @throws DbClusterError `UPGRADE_REQUIRED`, which names the nodes to upgrade */
-  requireLevel(level: number, feature: string): void {
-    if (this.#core === undefined) throw isStopping()
-    this.#core.parts.levels.require(level, feature)
-  }
-
-  /** Whether a node may forward requests to this one: it is a member, and not of a release below the network's level. */
-  trusts(peerId: string): boolean {
-    return this.#core?.isMember(peerId) === true && !this.#core.refuses(peerId)
+  /** @internal Why the replicas of this node, or those that it rebuilds, are not ready since its start. Undefined once they are. */
+  async whyNotReady(): Promise<string | undefined> {
+    const check = this.core?.parts.readiness.check()
+    for (let step = check?.next(); this.core !== undefined && step !== undefined; step = check?.next()) {
+      if (step.done) return step.value
+      await new Promise<void>((resolve) => this.#components.clock.callAfter(0, resolve))
+    }
+    return isStopping().message
   }
 
   onChanged(listener: ChangeListener): () => void {
@@ -281,7 +193,7 @@ export class Coordinator extends DeprecatedMethods {
   }
 
   #dispatch(event: CoordinatorEvent): void {
-    const core = this.#core
+    const core = this.core
     if (core === undefined) return
     const { clock, randomHex } = this.#components
     const times = { nowMs: clock.nowMs(), wallMs: clock.wallMs?.() ?? Date.now(), reachedMs: clock.reachedMs?.() }

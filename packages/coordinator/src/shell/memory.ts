@@ -19,7 +19,8 @@ export const loadMemory = async (store: Pick<KeyValueStore, 'entries'>, pool = n
   for (const record of records) if (record.kind === 'database') decrees.set(record.name, record.decree)
   const acceptors = await read<AcceptorEntry>('acceptor/', (entry) => sharingVote(entry, decrees.get(entry.name)))
   const replicas = await read<LocalReplica>('replica/', (saved) => sharingReplica(saved, decrees.get(saved.name)))
-  const others = await Promise.all(['roster', 'draining', 'level', 'count/'].map((prefix) => store.entries(prefix)))
+  const prefixes = ['roster', 'draft', 'removed', 'draining', 'level', 'count/']
+  const others = await Promise.all(prefixes.map((prefix) => store.entries(prefix)))
   return { ...readMemory(new Map(others.flat())), records, acceptors, replicas }
 }
 
@@ -53,6 +54,8 @@ export const readMemory = (store: ReadonlyMap<string, unknown>): Memory => {
   return {
     roster: store.get('roster') as Roster | undefined,
     rosterVote: store.get('rosterVote') as RosterVote | undefined,
+    draft: store.get('draft') as Roster | undefined,
+    wasRemoved: store.get('removed') === true,
     draining: store.get('draining') === true,
     level: store.get('level') as number | undefined,
     acceptors: all<AcceptorEntry>('acceptor/'),

@@ -258,6 +258,8 @@ export class LocalCluster {
   /** What rqlited does on nodes that are added from now on. */
   rqlited: LocalNode['rqlited'] = 'works'
   readonly nodes = new Map<string, LocalNode>()
+  /** `node.name`, by peer id. */
+  readonly names = new Map<string, string>()
   /** Which recovery the directories of each node are of. */
   readonly recoveries = new Map<string, number>()
   /** The Raft of the one database there is, where a test is about its members. */
@@ -283,7 +285,9 @@ export class LocalCluster {
     const counts = [...this.#counts.values()].filter(({ member }) => member.peerId === peerId)
     const node = new LocalNode(this, peerId, { counts, ...memory }, config)
     this.nodes.set(peerId, node)
-    node.dispatch({ type: 'started', founder: false, info: { ...INFO, version: this.version } })
+    const name = this.names.get(peerId)
+    const info = { ...INFO, version: this.version, ...(name && { name }) }
+    node.dispatch({ type: 'started', founder: config.founders !== undefined, info })
     for (const other of this.nodes.values()) {
       if (other === node) continue
       node.dispatch({ type: 'peerConnected', peerId: other.peerId })

@@ -35,6 +35,7 @@ const SCHEMAS = [
   life.AddressClaimSchema,
   life.AddressNotedSchema,
   roster.JoinRequestSchema,
+  roster.FoundingSchema,
   roster.RosterAnnounceSchema,
   roster.NodeCountSchema,
   roster.NodeLevelSchema,

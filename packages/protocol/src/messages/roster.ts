@@ -1,4 +1,5 @@
 import { type Static, Type } from '@sinclair/typebox'
+import { LIMITS } from '../limits.js'
 import { BallotSchema } from '../records/ballot.js'
 import { InternalNameSchema } from '../records/internal-name-schema.js'
 import { DatabaseRecordSchema } from '../records/records.js'
@@ -37,6 +38,23 @@ export const JoinRequestSchema = Type.Object(
   {
     type: Type.Literal('NODE_JOIN_REQUEST'),
     member: RosterMemberSchema,
+    /** Level 6. The node has `discovery.founders`, and was never removed. It replaces a dead member of its name. */
+    replaces: Type.Optional(Type.Literal(true)),
+  },
+  closed,
+)
+
+/** Level 6. A founder that has no network yet reports its state to the others. Its record has its name. */
+export const FoundingSchema = Type.Object(
+  {
+    type: Type.Literal('NODE_FOUNDING'),
+    member: RosterMemberSchema,
+    /** The names in its `discovery.founders`. */
+    founders: Type.Array(Type.String({ maxLength: 253 }), { minItems: 1, maxItems: LIMITS.rosterMembers }),
+    /** The node that it takes for the first founder. */
+    first: Type.Optional(RosterMemberSchema),
+    /** The first roster, if it has stored one. */
+    draft: Type.Optional(RosterSchema),
   },
   closed,
 )

@@ -197,6 +197,8 @@ export const NodeInfoSchema = Type.Object(
     draining: Type.Optional(Type.Boolean()),
     /** It goes down in order, and may come back soon. Absent: no. */
     stopping: Type.Optional(Type.Boolean()),
+    /** Level 6. It has `discovery.founders`: once it is dead, an empty node of its name replaces it. Absent: no. */
+    replaceable: Type.Optional(Type.Literal(true)),
     /** `node.zone`. */
     zone: Type.Optional(Type.String({ pattern: NODE_NAME_PATTERN })),
     /** Its disk is nearly full: nothing new is placed here. Absent: no. */

@@ -28,6 +28,15 @@ export class Health extends Part {
     return this.missed.includes(peerId)
   }
 
+  /** Whether this node misses a member, and a majority with it. */
+  isMissedByMajority(peerId: string): boolean {
+    const { connected, table } = this.context
+    if (!this.misses(peerId)) return false
+    const nodes = table.nodes().filter((node) => connected.has(node.peerId) && !this.misses(node.peerId))
+    const missing = nodes.filter(({ info }) => info.value.misses?.includes(peerId))
+    return this.context.isMajorityWithUs(new Set(missing.map((node) => node.peerId)))
+  }
+
   /** Whether a member may be about to connect for the first time since this node's start. */
   get isSomebodyExpected(): boolean {
     const others = this.context.members.filter(({ peerId }) => peerId !== this.context.self.peerId)
@@ -36,11 +45,8 @@ export class Health extends Part {
 
   /** Whether a majority reports the node as missing. After a planned stop, `replacementGraceMs` must also have passed. */
   isDead(peerId: string): boolean {
-    const { connected, config, nowMs, table } = this.context
-    if (!this.misses(peerId)) return false
-    const nodes = table.nodes().filter((node) => connected.has(node.peerId) && !this.misses(node.peerId))
-    const missing = nodes.filter(({ info }) => info.value.misses?.includes(peerId))
-    if (!this.context.isMajorityWithUs(new Set(missing.map((node) => node.peerId)))) return false
+    const { config, nowMs } = this.context
+    if (!this.isMissedByMajority(peerId)) return false
     return !this.#isStopping(peerId) || nowMs - (this.#missedFromMs.get(peerId) ?? nowMs) >= config.replacementGraceMs
   }
 

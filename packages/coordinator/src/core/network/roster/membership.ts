@@ -1,11 +1,14 @@
 import type { NodeMessageOf, Roster } from '@dbcluster/protocol'
-import { SET_BACK_LEVEL } from '@dbcluster/protocol/internal'
+import { EQUAL_NODES_LEVEL, SET_BACK_LEVEL } from '@dbcluster/protocol/internal'
 import { type CoreContext, Part } from '../../context.js'
 import { hashOfPage, lastNameOf, pageAfter } from '../consensus/memory-page.js'
 import { MemoryReader, rememberAll } from '../consensus/memory-reader.js'
+import type { Health } from '../health.js'
 import type { Sync } from '../sync.js'
-import { admissionWait } from './admission-wait.js'
+import { type AdmissionWait, admissionWait, nameWait, riskOfAdmission } from './admission-wait.js'
+import type { Founding } from './founding.js'
 import type { Levels } from './levels.js'
+import { namesakeOf } from './namesake.js'
 import { rosterOfSurvivor, withMember, withoutMember } from './next-roster.js'
 import { COPY_HOLDS_MS, type RosterChanges } from './roster-changes.js'
 
@@ -20,6 +23,8 @@ interface MembershipComponents {
   readonly levels: Pick<Levels, 'announce' | 'onMemberRemoved' | 'upgradeWait'>
   readonly sync: Pick<Sync, 'onRoster'>
   readonly rosterChanges: Pick<RosterChanges, 'onRoster' | 'propose' | 'onAnswer' | 'onCopyBy'>
+  readonly founding: Pick<Founding, 'start' | 'networkId' | 'wait'>
+  readonly health: Pick<Health, 'misses' | 'isMissedByMajority'>
 }
 
 /** The roster as this node knows it. A node that is not in it asks the members to admit it, one after the other. */
@@ -31,17 +36,38 @@ export class Membership extends Part {
   #lastAsked = ''
   /** When this node logs next that it waits. */
   #remindMs: number | undefined
+  /** A node that was removed replaces nobody. Otherwise two nodes of one name would remove each other in turn. */
+  #wasRemoved: boolean
+  /** The last other network that the log has named. */
+  #foreignId = ''
   readonly #components: MembershipComponents
 
-  constructor(context: CoreContext, components: MembershipComponents) {
+  constructor(context: CoreContext, wasRemoved: boolean | undefined, components: MembershipComponents) {
     super(context)
+    this.#wasRemoved = wasRemoved === true
     this.#components = components
   }
 
-  /** Founds a network with this node as its only member. */
+  /** Why this node is not a member yet, and what its operator can do. */
+  get wait(): AdmissionWait {
+    const { roster, connected, self } = this.context
+    const namesake = namesakeOf(this.context, self.peerId)
+    const own = namesake && nameWait(this.context, namesake, this.#mayReplace)
+    return this.#components.founding.wait ?? own ?? admissionWait(roster, [...connected], this.#labelOf)
+  }
+
+  /** Why this member admits no further node now. */
+  get admissionRisk(): AdmissionWait | undefined {
+    const { roster } = this.context
+    const isUp = (peerId: string): boolean => this.context.isLive(peerId) && !this.#components.health.misses(peerId)
+    return roster && riskOfAdmission(roster, isUp, this.#labelOf)
+  }
+
+  /** Founds a network: with the other founders, or with this node as its only member. */
   found(): void {
-    const { roster, entropy, self } = this.context
+    const { roster, entropy, self, founders } = this.context
     if (roster !== undefined) return
+    if (founders.length > 0) return this.#components.founding.start()
     this.adopt({ networkId: entropy, epoch: 1, members: [self] })
     this.context.log('info', 'Founded a network', { network_id: entropy })
   }
@@ -49,16 +75,18 @@ export class Membership extends Part {
   /** Adopts a newer roster of this network. If the sender's roster is older, the sender gets the current one. */
   adopt(roster: Roster, from?: string): void {
     const { roster: known, admitted } = this.context
-    if (known !== undefined && known.networkId !== roster.networkId) {
-      const networks = { ours: known.networkId, theirs: roster.networkId }
-      return this.context.log('error', 'A peer belongs to another network', networks)
-    }
+    const ours = known?.networkId ?? this.#components.founding.networkId ?? roster.networkId
+    if (ours !== roster.networkId) return this.#onForeign(ours, roster.networkId)
     if (known !== undefined && known.epoch >= roster.epoch) {
       if (from !== undefined && known.epoch > roster.epoch)
         this.context.send(from, { type: 'NODE_ROSTER', roster: known })
       return
     }
     this.context.roster = roster
+    if (admitted && !this.context.admitted) {
+      this.#wasRemoved = true
+      this.context.persist('removed', true)
+    }
     this.context.persist('roster', roster)
     this.context.emit({ type: 'rosterChanged', roster })
     if (known?.members.some(({ peerId }) => !this.context.isMember(peerId))) this.#components.levels.onMemberRemoved()
@@ -89,7 +117,9 @@ export class Membership extends Part {
 
   askToJoin(peerId: string): void {
     this.#components.levels.announce(peerId)
-    this.context.send(peerId, { type: 'NODE_JOIN_REQUEST', member: this.context.self })
+    const { self, level } = this.context
+    const replaces = this.#mayReplace && level >= EQUAL_NODES_LEVEL
+    this.context.send(peerId, { type: 'NODE_JOIN_REQUEST', member: self, ...(replaces && { replaces }) })
   }
 
   onJoinRequest(from: string, message: NodeMessageOf<'NODE_JOIN_REQUEST'>): void {
@@ -100,7 +130,7 @@ export class Membership extends Part {
     const known = roster.members.find((member) => member.peerId === from)
     if (this.context.isDormant || known?.incarnation === message.member.incarnation) return
     // If the roster has an older incarnation of this node, remove that first.
-    const next = known === undefined ? withMember(roster, message.member) : withoutMember(roster, from)
+    const next = known === undefined ? this.#stepToAdmit(roster, message) : withoutMember(roster, from)
     this.#components.rosterChanges.propose(next)
   }
 
@@ -155,15 +185,42 @@ export class Membership extends Part {
     this.context.send(from, { type: 'NODE_ACCEPTOR_STORED', readId, after: lastNameOf(page), last })
   }
 
+  /**
+   * The next change towards the admission of a node; undefined if the node must wait. A replacement takes two changes. If one change
+   * swapped two members, a majority of the old roster and one of the new roster could lack a common member.
+   */
+  #stepToAdmit(roster: Roster, { member, replaces }: NodeMessageOf<'NODE_JOIN_REQUEST'>): Roster | undefined {
+    const { founders, table } = this.context
+    const namesake = namesakeOf(this.context, member.peerId)
+    if (namesake !== undefined) {
+      const { peerId, isReplaceable } = namesake
+      const isDue = replaces && isReplaceable && this.#components.health.isMissedByMajority(peerId)
+      return isDue ? withoutMember(roster, peerId) : undefined
+    }
+    // A member whose record has not arrived may have the newcomer's name.
+    if (founders.length > 0 && roster.members.some(({ peerId }) => table.node(peerId) === undefined)) return undefined
+    return this.admissionRisk === undefined ? withMember(roster, member) : undefined
+  }
+
+  get #mayReplace(): boolean {
+    return this.context.founders.length > 0 && !this.#wasRemoved
+  }
+
+  readonly #labelOf = (peerId: string): string => this.context.labelOf(peerId)
+
+  #onForeign(ours: string, theirs: string): void {
+    if (theirs !== this.#foreignId) this.context.log('error', 'A peer belongs to another network', { ours, theirs })
+    this.#foreignId = theirs
+  }
+
   #remind(): void {
-    const { nowMs, roster, connected } = this.context
+    const { nowMs } = this.context
     this.#remindMs ??= nowMs + USUAL_ADMISSION_MS
     if (!this.context.isDue(this.#remindMs)) return
     this.#remindMs = nowMs + REMIND_MS
     const { upgradeWait } = this.#components.levels
     if (upgradeWait !== undefined)
       return this.context.log('error', 'This node serves nothing until its network is upgraded', { ...upgradeWait })
-    const wait = admissionWait(roster, [...connected])
-    this.context.log('warn', 'This node waits to be admitted to the network', { ...wait })
+    this.context.log('warn', 'This node waits to be admitted to the network', { ...this.wait })
   }
 }
