@@ -47,6 +47,7 @@ export class Monitor implements Observer {
   readonly votes: Votes
   readonly outcomes: Outcomes
   readonly knowledge: Knowledge
+  #networkId: string | undefined
   readonly #world: ObservedWorld
   readonly #isWellFormed: (message: NodeMessage) => boolean
 
@@ -110,6 +111,7 @@ export class Monitor implements Observer {
         this.#world.fabric.record(decree.clusterId, placement.recovery ?? 0)?.placed(placement)
     }
     if (key !== 'roster') return
+    this.#checkRoster(value as Roster)
     this.votes.learnRoster(value as Roster)
     this.knowledge.learnRoster(value as Roster)
   }
@@ -138,6 +140,14 @@ export class Monitor implements Observer {
     const node = this.#world.nodes.find((other) => other.peerId === peerId)
     if (node !== undefined)
       checkSetAside(this.#world, node, name, directory, (invariant, message) => this.fail(invariant, message))
+  }
+
+  #checkRoster({ networkId, members }: Roster): void {
+    this.#networkId ??= networkId
+    if (networkId !== this.#networkId) this.fail('one network', `${networkId} has opened beside ${this.#networkId}`)
+    const nodes = this.#world.nodes.filter((node) => members.some(({ peerId }) => peerId === node.peerId))
+    const names = nodes.flatMap(({ name }) => name ?? [])
+    if (new Set(names).size < names.length) this.fail('one member per name', `the roster has the names ${names}`)
   }
 
   #sent(node: SimNode, message: NodeMessage): void {

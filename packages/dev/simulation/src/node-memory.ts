@@ -4,10 +4,16 @@ import { announceVersion, type NodeInfo } from '@dbcluster/protocol'
 
 /** What a node tells others of itself. */
 export const describeNode = (
-  { peerId, host, zone }: { readonly peerId: string; readonly host: string; readonly zone: string | undefined },
+  {
+    peerId,
+    host,
+    zone,
+    name,
+  }: Readonly<Record<'peerId' | 'host', string> & Record<'zone' | 'name', string | undefined>>,
   { config, ports }: { readonly config: CoordinatorConfig; readonly ports: number },
 ): NodeInfo => ({
   ...(zone === undefined ? {} : { zone }),
+  ...(name === undefined ? {} : { name }),
   address: host,
   multiaddrs: [`/dns4/${peerId.toLowerCase()}.sim/tcp/4001`],
   maxDatabases: config.maxAwake <= ports ? config.maxDatabases : Math.min(config.maxDatabases, ports),

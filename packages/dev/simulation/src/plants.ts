@@ -263,6 +263,20 @@ export const PLANTS: readonly Plant[] = [
         : undefined,
     ),
   },
+  {
+    name: 'a majority of the founders is enough',
+    breaks: 'one network',
+    scenario: 'founding-storm',
+    seed: 1,
+    sabotage: {
+      events: (node, event) => {
+        const founders = node.core?.config.founders
+        if (event.type === 'started' && founders !== undefined && node.core)
+          Object.assign(node.core.config, { founders: founders.slice(0, Math.floor(founders.length / 2) + 1) })
+        return [event]
+      },
+    },
+  },
   ...Object.entries(COPY_FAULTS).map(([name, sabotage]) => ({
     name,
     breaks: 'I4 ',

@@ -14,6 +14,7 @@ import { copies, copyStorm } from './scenarios/copies.js'
 import { copySplits } from './scenarios/copy-splits.js'
 import { growth, plain, ten, thirty } from './scenarios/creation.js'
 import { damagedTogether, flippedBits } from './scenarios/damage.js'
+import { emptiedInTurn, founding, foundingStorm } from './scenarios/equal-nodes.js'
 import { expiry } from './scenarios/expiry.js'
 import { guards } from './scenarios/guards.js'
 import { lostMajority } from './scenarios/lost-majority.js'
@@ -42,6 +43,9 @@ export const SCENARIOS: ReadonlyMap<string, Scenario> = new Map(
     thirty,
     ten,
     growth,
+    founding,
+    foundingStorm,
+    emptiedInTurn,
     bornAsleep,
     burst,
     pausedCoordinator,
@@ -163,7 +167,7 @@ const play = (
   if (trace !== undefined) world.monitor.trace = (line) => trace(`${world.nowMs.toFixed(1).padStart(9)} ${line()}`)
   const violation = attempt(() => {
     scenario.play(stage)
-    settle(stage, { allSucceed: scenario.allSucceed ?? true })
+    if (scenario.heals !== false) settle(stage, { allSucceed: scenario.allSucceed ?? true })
   })
   if (violation !== undefined) describe(world)
   return {

@@ -23,6 +23,8 @@ export interface Scenario {
   readonly fewestPlaces?: number
   /** Plays; what must hold at the end of every run is checked afterwards. */
   readonly play: (stage: Stage) => void
+  /** Whether the network must become whole once nothing goes wrong any more. @default true */
+  readonly heals?: boolean
   /** Whether every request must succeed once nothing goes wrong any more. @default true */
   readonly allSucceed?: boolean
 }

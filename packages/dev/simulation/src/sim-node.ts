@@ -34,6 +34,7 @@ export interface SimNodeInit extends Surroundings {
   readonly config: CoordinatorConfig
   readonly ports: number
   readonly zone: string | undefined
+  readonly name: string | undefined
   readonly founder: boolean
   readonly machine: Machine
   readonly observer: Observer
@@ -52,6 +53,7 @@ export interface MachineCopy {
 export class SimNode implements Endpoint {
   readonly peerId: string
   readonly zone: string | undefined
+  readonly name: string | undefined
   readonly machine: Machine
   readonly clock: SimClock
   /** What it may rely on: each value that it wrote, in its turn, once that is on the disk. */
@@ -69,6 +71,8 @@ export class SimNode implements Endpoint {
   ports: PortPool
   gates: SimGates
   paused = false
+  /** No machine has its volume, so it cannot start. */
+  isDetached = false
   /** Where others reach its machine. */
   host: string
   readonly #init: SimNodeInit
@@ -84,6 +88,7 @@ export class SimNode implements Endpoint {
     this.#init = init
     this.peerId = init.peerId
     this.zone = init.zone
+    this.name = init.name
     this.machine = init.machine
     this.host = init.host
     this.incarnation = init.random.hex(8)
@@ -107,7 +112,7 @@ export class SimNode implements Endpoint {
   }
 
   start(): void {
-    if (this.alive) return
+    if (this.alive || this.isDetached) return
     this.#life += 1
     this.paused = false
     this.fuse = undefined

@@ -23,6 +23,8 @@ export interface WorldInit {
   readonly zones?: number
   /** Hosts that the nodes share in turn, each with the same ports. @default one for each node */
   readonly hosts?: number
+  /** Names that the nodes have in turn. @default they have none */
+  readonly names?: readonly string[]
   readonly config?: Partial<CoordinatorInit>
   /** What single nodes have instead, by their index. @default all have `config` */
   readonly configs?: readonly Partial<CoordinatorInit>[]
@@ -90,7 +92,8 @@ export class World {
         host: `node${String.fromCharCode(97 + (index % hosts))}.sim`,
         ports,
         zone: init.zones === undefined ? undefined : `z${index % init.zones}`,
-        founder: index === 0,
+        name: init.names?.[index % init.names.length],
+        founder: index === 0 || config.founders !== undefined,
         schedule: this.schedule,
         random: this.random,
         network: this.network,

@@ -59,6 +59,8 @@ const missingForMessage = (node: SimNode, message: NodeMessage): string | undefi
       const entry = node.store.get(`acceptor/${message.name}`) as AcceptorEntry | undefined
       return !message.done || entry?.deleted || (entry?.generation ?? 0) > 1 ? undefined : `the end of ${message.name}`
     }
+    case 'NODE_FOUNDING':
+      return message.draft === undefined || node.store.has('draft') ? undefined : 'the first roster'
     case 'NODE_ROSTER_VOTE': {
       const vote = node.store.get('rosterVote') as RosterVote | undefined
       const { accepted } = message
