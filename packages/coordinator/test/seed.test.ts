@@ -61,6 +61,13 @@ describe('a database that begins from a file', () => {
     }
   })
 
+  test('on a node that is full names the setting, and no import: a sign-up begins from a file too', () => {
+    expect(errorOf(seed(LocalCluster.of(NAMES, { maxDatabases: 0 }), 'NodeB'))).toMatchObject({
+      message: expect.stringContaining('cannot hold a replica of app_users: full'),
+      hint: expect.stringMatching(/^delete databases, or raise database.max_databases .*; or use another node/),
+    })
+  })
+
   test('fails with what the node with the file says, and leaves the name free', () => {
     const cluster = LocalCluster.of(NAMES)
     cluster.node('NodeB').files = 'fails'

@@ -16,7 +16,9 @@ export const tooFewNodes = (context: CoreContext, creation: CreationState): DbCl
   if (wanted?.seed !== undefined && failure !== undefined && (failure.peerId === own || hasRoom))
     return gaveUp(context, creation)
   if (wanted?.seed !== undefined && declined.has(own)) {
-    const hint = 'its first replica is on the node with the file: import that through another node'
+    const elsewhere =
+      'or use another node: a database begins on the node that has its template, its source or its file, and else on the node that got the request'
+    const hint = [...adviceForReasons(new Set([declined.get(own)])), elsewhere].join('; ').replace(/^or /, '')
     const reason = round.busy.includes(own) ? 'it is still removing an earlier one' : declined.get(own)
     const message = `this node cannot hold a replica of ${name}: ${reason}`
     // A client retries `SHUTTING_DOWN` by itself, and then reaches another node.
@@ -51,16 +53,20 @@ const adviceForRoom = (
 ): string => {
   if (round.busy.length > 0)
     return 'send the request again when the removal has ended; if it does not end, see the log of that node'
-  const reasons = new Set(round.tally.declined.values())
   const advice = [
-    reasons.has('full') && 'delete databases, or raise database.max_databases on the nodes that are full',
-    reasons.has('no_ports') && 'widen the port ranges of the nodes that have no free ports',
-    reasons.has('disk') && 'make room on the disks that are full',
+    ...adviceForReasons(new Set(round.tally.declined.values())),
     'start more nodes, or bring back those that are down',
     members < need && got === members && `set database.replication_factor to at most ${got}`,
   ]
   return advice.filter((one) => one !== false).join('; or ')
 }
+
+const adviceForReasons = (reasons: ReadonlySet<string | undefined>): readonly string[] =>
+  [
+    reasons.has('full') && 'delete databases, or raise database.max_databases on the nodes that are full',
+    reasons.has('no_ports') && 'widen the port ranges of the nodes that have no free ports',
+    reasons.has('disk') && 'make room on the disks that are full',
+  ].filter((one) => one !== false)
 
 /** Suggests `create_on_majority`, but only if this creation would have succeeded with it. */
 const adviceForMajority = (context: CoreContext, creation: CreationState): string => {
