@@ -23,9 +23,15 @@ const entryPoints = (root) =>
     })
   })
 
+/** The one entry of the package `dbcluster` that is no other package's too. Releases before 0.6.0 lack it. */
+const testingEntry = (root) =>
+  [{ folder: 'testing', name: 'dbcluster/testing', file: join(root, 'apps/cli/src/testing/index.ts') }].filter(
+    ({ file }) => existsSync(file),
+  )
+
 /** The exports of the checkout at `root`: a text for each package, by the name of its folder. */
 export const describeExports = (root) => {
-  const entries = entryPoints(root)
+  const entries = [...entryPoints(root), ...testingEntry(root)]
   const base = ts.readConfigFile(join(root, 'tsconfig.base.json'), ts.sys.readFile).config.compilerOptions
   const { options } = ts.convertCompilerOptionsFromJson(base, root)
   const types = { types: ['node'], typeRoots: [join(root, 'node_modules/@types')] }
@@ -88,7 +94,8 @@ class Printer {
   declare(symbol) {
     const name = this.reserve(symbol)
     if (this.declared.has(name)) return name
-    const declaration = { folder: relative(this.root, fileOf(symbol).fileName).split('/')[1] }
+    const [top, folder] = relative(this.root, fileOf(symbol).fileName).split('/')
+    const declaration = { folder: top === 'apps' ? 'testing' : folder }
     this.declared.set(name, declaration)
     const type = this.checker.getDeclaredTypeOfSymbol(symbol)
     const isAlias = (this.#symbols.get(type) ?? symbol) !== symbol

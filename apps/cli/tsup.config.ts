@@ -1,10 +1,17 @@
 import { rmSync } from 'node:fs'
 import { cp } from 'node:fs/promises'
+import type { Plugin } from 'esbuild'
 import { defineConfig } from 'tsup'
 import { application, cachedApplication, WITH_BINDINGS, writeMain } from '../../configs/tooling/tsup.mjs'
 
 /** They share their code. `network` is what `dbcluster/client` loads to speak libp2p. */
 const MODULES = { sdk: 'src/sdk.ts', network: '../../packages/network/src/index.ts' }
+
+/** `dbcluster/testing` has no copy of the SDK. In the packed package, this import leads to `dbcluster/client`. */
+const sdkBeside: Plugin = {
+  name: 'sdk-beside',
+  setup: (build) => build.onResolve({ filter: /^@dbcluster\/client$/ }, () => ({ path: './sdk.js', external: true })),
+}
 
 const filesOf = (program: string): readonly string[] => [`${program}.js`, `${program}.bundle.js`]
 
@@ -29,8 +36,12 @@ const onSuccess = async (): Promise<void> => {
 export default defineConfig(() => {
   rmSync('dist', { recursive: true, force: true })
   return [
-    cachedApplication({ dbcluster: 'src/main.ts' }, { ...WITH_BINDINGS, clean: false, onSuccess }),
+    cachedApplication(
+      { dbcluster: 'src/main.ts', keeper: 'src/dev/keeper.ts' },
+      { ...WITH_BINDINGS, clean: false, onSuccess },
+    ),
     application(MODULES, { splitting: true, clean: false }),
+    application({ testing: 'src/testing/index.ts' }, { banner: {}, esbuildPlugins: [sdkBeside], clean: false }),
     // CommonJS, because the command is a script, which cannot import a module.
     application({ 'mcp-sdk': 'src/mcp/sdk.ts' }, { format: ['cjs'], banner: {}, clean: false }),
   ]

@@ -1,10 +1,11 @@
 /**
- * The `prepack` of the package `dbcluster`. Builds it, and adds what only a packed one needs: the SDK with its types, the
- * licences of the bundled libraries, and the files for systemd and Docker.
+ * The `prepack` of the package `dbcluster`. Builds it, and adds what only a packed one needs: the SDK with its types, those
+ * of the helper for tests, the licences of the bundled libraries, and the files for systemd and Docker.
  */
 import './bootstrap/check-node-version.mjs'
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import ts from 'typescript'
 import { build } from './bootstrap/build.mjs'
 import { ROOT } from './bootstrap/paths.mjs'
 import { pnpmEnvironment } from './bootstrap/pnpm.mjs'
@@ -25,6 +26,17 @@ const addClient = () => {
       .replaceAll(/^\/\/# sourceMappingURL=.*\n?/gm, '')
     writeFileSync(join(to, name), text)
   }
+}
+
+/** `dbcluster/testing` gives out objects of `dbcluster/client`, so it takes its code and its types from there. */
+const addTesting = () => {
+  const source = read(PACKAGE, 'src/testing/index.ts')
+  const { outputText, diagnostics } = ts.transpileDeclaration(source, { reportDiagnostics: true })
+  if (diagnostics.length > 0) throw new Error(`the types of dbcluster/testing: ${diagnostics[0].messageText}`)
+  const withClient = (text) =>
+    text.replaceAll(/(?<=from )(['"])(@dbcluster\/client|\.\/sdk\.js)\1/g, "'./client/index.js'")
+  writeFileSync(join(DIST, 'testing.d.ts'), withClient(outputText))
+  writeFileSync(join(DIST, 'testing.js'), withClient(read(DIST, 'testing.js')))
 }
 
 /** esbuild writes the path of each bundled file into a comment. */
@@ -56,5 +68,6 @@ const addDeploymentFiles = () => {
 const code = await build(['dbcluster', '@dbcluster/client'], await pnpmEnvironment())
 if (code !== 0) process.exit(code)
 addClient()
+addTesting()
 addLicences()
 addDeploymentFiles()

@@ -33,6 +33,7 @@ const scriptsOf = (seed) => ({
   simulation: ['sim', '--seeds', '1000', '--from', `${seed}`],
   throughput: ['bench', 'throughput', '--quick'],
   installs: ['check:install'],
+  'helper-for-tests': ['check:testing'],
   applications: ['check:applications'],
 })
 

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { loadNodeConfig } from '@dbcluster/config'
@@ -18,7 +19,7 @@ const until = async (reached: () => boolean): Promise<void> => {
     if (Date.now() > deadline) throw new Error('not within 120 s')
 }
 
-/** Outside of the ports for outgoing connections, clear of each other, twice max_databases. */
+/** Outside of the ports for outgoing connections, clear of each other, twice max_awake. */
 const expectPortsOfItsOwn = (files: readonly string[]): void => {
   const loaded = files.map((file) => loadNodeConfig({ file, directory: '/' }))
   expect(loaded.flatMap(({ warnings }) => warnings)).toEqual([])
@@ -176,9 +177,9 @@ describe('when something goes wrong', () => {
   })
 })
 
-test('options are in the files of the nodes, and port ranges follow max_databases', async () => {
+test('options are in the files of the nodes, and only awake databases get ports', async () => {
   const sets = [
-    'database.max_databases=150',
+    'database.max_databases=100000',
     'database.hibernation_timeout=5s',
     'http.max_body=1MiB',
     'log.level=debug',
@@ -187,10 +188,35 @@ test('options are in the files of the nodes, and port ranges follow max_database
   const env = { ...process.env, DBCLUSTER_DATABASE__MAX_DATABASES: '7', INIT_CWD: '/nowhere' }
   const { nodes } = await play.cluster({ nodes: 1, sets, env }).start()
   const { config, warnings } = loadNodeConfig({ file: nodes[0]?.config_file, directory: '/' })
-  expect(config.database).toMatchObject({ maxDatabases: 150, hibernationTimeoutMs: 5_000, replicationFactor: 1 })
+  expect(config.database).toMatchObject({ maxDatabases: 100_000, hibernationTimeoutMs: 5_000, replicationFactor: 1 })
   expect(config.log.level).toBe('debug')
+  expectPortsOfItsOwn([nodes[0]?.config_file ?? ''])
   expect(warnings).toEqual([])
   expect(config.http).toMatchObject({ bodyMaxBytes: 2 ** 20, processes: 1 })
   const environment = readFileSync(`/proc/${nodes[0]?.pid}/environ`, 'utf8')
   expect(environment).not.toMatch(/MAX_DATABASES|INIT_CWD/)
+})
+
+test('a node holds more than 100 databases by default, and its port ranges follow max_awake', async () => {
+  const { nodes } = await play.cluster({ nodes: 1, sets: ['database.max_awake=300'] }).start()
+  const { config, warnings } = loadNodeConfig({ file: nodes[0]?.config_file, directory: '/' })
+  const { maxDatabases, httpPorts } = config.database
+  expect([maxDatabases, httpPorts.end + 1 - httpPorts.start, warnings]).toEqual([10_000, 600, []])
+})
+
+test("git sees none of a cluster's files, but those of the user", async () => {
+  writeFileSync(join(play.directory, 'notes.txt'), '')
+  const { url } = await play.cluster({ nodes: 1, port: 0 }).start()
+  expect(Number(new URL(url).port)).toBeGreaterThan(10_000)
+  const git = (...args: string[]): string => execFileSync('git', args, { cwd: play.directory, encoding: 'utf8' })
+  git('init', '--quiet')
+  expect(git('status', '--porcelain')).toBe('?? notes.txt\n')
+})
+
+test('a key of the wrong form is refused, and not repeated', async () => {
+  const error = await play
+    .cluster({ apiKey: 'hunter2' })
+    .start()
+    .catch((thrown: Error) => thrown)
+  expect(error).toMatchObject({ code: 'CONFIG_INVALID', message: expect.not.stringContaining('hunter2') })
 })

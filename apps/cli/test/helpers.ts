@@ -24,6 +24,7 @@ export const processesIn = (directory: string): readonly number[] =>
 export const createPlayground = () => {
   const directory = mkdtempSync(join(tmpdir(), 'dbcluster-cli-'))
   const said: string[] = []
+  const say = (text: string): void => void said.push(text)
   const clusters: DevCluster[] = []
   return {
     directory,
@@ -37,7 +38,7 @@ export const createPlayground = () => {
         env: process.env,
         nodeProgram: STAND_IN,
         ...init,
-      })({ logger: createLogger({ level: 'error' }), say: (text) => said.push(text) })
+      })({ logger: createLogger({ level: 'error' }), say, warn: say, onSpawned: () => undefined })
       clusters.push(cluster)
       return cluster
     },

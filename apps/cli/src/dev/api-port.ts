@@ -13,7 +13,7 @@ const NO_GUARDS: PortGuards = { taken: [], release: async () => undefined }
 
 /** What {@link chooseApiPort} chooses from. */
 export interface ApiPorts {
-  /** Used without a check, so that the node itself reports what is wrong with it. */
+  /** Used without a check, so that the node itself reports what is wrong with it. 0 stands for the spare port. */
   readonly asked?: number | undefined
   /** @default 8080 */
   readonly usual?: number
@@ -30,7 +30,7 @@ export const chooseApiPort = async ({
   guard = GUARD_PORT,
   spare,
 }: ApiPorts): Promise<{ readonly port: number; readonly guards: PortGuards }> => {
-  if (asked !== undefined) return { port: asked, guards: NO_GUARDS }
+  if (asked !== undefined) return { port: asked || spare, guards: NO_GUARDS }
   const guards = await holdGuards([guard])
   if (guards.taken.length === 0 && (await isFree(usual))) return { port: usual, guards }
   await guards.release()

@@ -1,12 +1,12 @@
 import { mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
-import { type DataDirectoryLock, lockDataDirectory, writeFileAtomic } from '@dbcluster/runtime'
+import { createFileExclusive, type DataDirectoryLock, lockDataDirectory, writeFileAtomic } from '@dbcluster/runtime'
 import { USUAL_PORT } from './api-port.js'
 import { childEnvironment } from './child-environment.js'
 import { endDataDirectory } from './leftovers.js'
-import { makePlan, type PlanInit } from './make-plan.js'
-import { clusterFiles, type Plan, type PlannedNode, readPlan, writePlan } from './plan.js'
+import { givenKey, makePlan, type PlanInit } from './make-plan.js'
+import { clusterFiles, GITIGNORE, type Plan, type PlannedNode, readPlan, writePlan } from './plan.js'
 import type { PortGuards } from './port-blocks.js'
 import { type Child, endProcess, lastLines, startChild } from './processes.js'
 import { areHealthy, type NodeAnnouncement, readAnnouncement, SHOWN_LINES, waitUntil } from './wait.js'
@@ -22,9 +22,11 @@ const NETWORK_READY_MS = 60_000
 const NODE_GRACE_MS = 30_000
 
 /** Settings of a development cluster. */
-export interface DevClusterInit extends Pick<PlanInit, 'nodes' | 'port'> {
+export interface DevClusterInit extends Pick<PlanInit, 'nodes' | 'defaultNodes' | 'port'> {
   /** Absolute. */
   readonly directory: string
+  /** @default that of the earlier run, else a random one */
+  readonly apiKey?: string | undefined
   readonly sets: readonly string[]
   readonly env: NodeJS.ProcessEnv
   /** The built script of a node, absolute. */
@@ -36,6 +38,10 @@ export interface DevClusterComponents {
   readonly logger: Logger
   /** One line of progress. */
   readonly say: (text: string) => void
+  /** One line about something that is wrong. */
+  readonly warn: (text: string) => void
+  /** Called for each process that the cluster starts. */
+  readonly onSpawned: (child: Child) => void
 }
 
 /** `cluster.json`, for tools and tests. */
@@ -58,8 +64,8 @@ interface RunningNode extends NodeAnnouncement {
 export interface DevCluster {
   /** Starts all processes and waits until the cluster can create a database. @throws DbClusterError */
   start(): Promise<ClusterFile>
-  /** Ends all nodes, also those that a user restarted by hand in its directories. Idempotent. */
-  stop(): Promise<void>
+  /** Ends all nodes, also those that a user restarted by hand in its directories. Idempotent. @param graceMs then they are killed */
+  stop(graceMs?: number): Promise<void>
   /** Kills all processes at once. */
   kill(): Promise<void>
 }
@@ -93,8 +99,8 @@ class ProcessCluster implements DevCluster {
     return this.#starting
   }
 
-  stop(): Promise<void> {
-    this.#stopped ??= this.#end(NODE_GRACE_MS)
+  stop(graceMs = NODE_GRACE_MS): Promise<void> {
+    this.#stopped ??= this.#end(graceMs)
     return this.#stopped
   }
 
@@ -103,19 +109,21 @@ class ProcessCluster implements DevCluster {
   }
 
   async #start(): Promise<ClusterFile> {
-    const { directory, sets, nodes: count, port } = this.#init
-    const { say, logger } = this.#components
-    const maxDatabases = checkSets(sets)
+    const { directory, sets, nodes: count, defaultNodes, port, apiKey } = this.#init
+    const { say, warn, logger } = this.#components
+    const maxAwake = checkSets(sets)
+    const key = apiKey === undefined ? undefined : givenKey(apiKey)
     for (const folder of [this.#files.logs, this.#files.backups]) await mkdir(folder, { recursive: true, mode: 0o700 })
     this.#lock = await lockDataDirectory(directory)
+    await createFileExclusive(join(directory, '.gitignore'), GITIGNORE)
     await rm(this.#files.cluster, { force: true })
     const earlier = await readPlan(directory)
     if (earlier !== undefined) await this.#clean(earlier)
-    const { plan, guards } = await makePlan({ directory, nodes: count, port, maxDatabases, logger })
+    const { plan, guards } = await makePlan({ directory, nodes: count, defaultNodes, port, key, maxAwake, logger })
     this.#guards = guards
     await writeConfigs(directory, plan, sets)
     if (guards.taken.length > 0)
-      say(`note: another program listens on ${guards.taken.join(', ')}, within the ports of this cluster`)
+      warn(`note: another program listens on ${guards.taken.join(', ')}, within the ports of this cluster`)
     if (port === undefined && plan.apiPort !== USUAL_PORT)
       say(`port ${USUAL_PORT} is taken: the HTTP API will be on port ${plan.apiPort}`)
 
@@ -179,6 +187,7 @@ class ProcessCluster implements DevCluster {
     this.#spawning.push(spawning)
     const child = await spawning
     this.#children.push(child)
+    this.#components.onSpawned(child)
     return child
   }
 
@@ -186,9 +195,9 @@ class ProcessCluster implements DevCluster {
   #watch(child: Child): void {
     const report = async (how: string): Promise<void> => {
       if (this.#abort.signal.aborted) return
-      const { say } = this.#components
-      say(`${child.name} ended unexpectedly (${how}); the last lines of ${child.logFile}:`)
-      for (const line of await lastLines(child.logFile, SHOWN_LINES)) say(`  ${line}`)
+      const { warn } = this.#components
+      warn(`${child.name} ended unexpectedly (${how}); the last lines of ${child.logFile}:`)
+      for (const line of await lastLines(child.logFile, SHOWN_LINES)) warn(`  ${line}`)
     }
     void child.ended.then(report)
   }

@@ -1,10 +1,19 @@
+import { hash } from 'node:crypto'
 import { join } from 'node:path'
-import { createApiKey } from '@dbcluster/auth'
+import { createApiKey, parseApiKey } from '@dbcluster/auth'
 import { formatSwarmKey } from '@dbcluster/network'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
 import { createFileExclusive, formatClusterKey, loadOrCreateIdentity, loadOrCreateKeys } from '@dbcluster/runtime'
 import { chooseApiPort } from './api-port.js'
-import { clusterFiles, ownApiPort, type Plan, type PlannedNode, readPlan, writePlan } from './plan.js'
+import {
+  clusterFiles,
+  ownApiPort,
+  type Plan,
+  type PlannedApiKey,
+  type PlannedNode,
+  readPlan,
+  writePlan,
+} from './plan.js'
 import {
   BLOCK_PORTS,
   type ChosenBlocks,
@@ -30,15 +39,24 @@ const RANGE_MIN_PORTS = 200
 /** Ports at the start of a block that databases do not use: guard, node, HTTP API, and some to spare. */
 const HEAD_PORTS = 20
 
+interface KeyWithRecord {
+  readonly key: string
+  readonly record: PlannedApiKey
+}
+
 /** Settings of {@link makePlan}. */
 export interface PlanInit {
   readonly directory: string
-  /** @default that of the earlier run, else 3 */
+  /** @default that of the earlier run, else `defaultNodes` */
   readonly nodes?: number | undefined
-  /** Of the HTTP API. @default 8080, or a free one where that is taken */
+  /** @default 3 */
+  readonly defaultNodes?: number | undefined
+  /** @default that of the earlier run, else a random one */
+  readonly key?: KeyWithRecord | undefined
+  /** Of the HTTP API; 0 is any free one. @default 8080, or a free one where that is taken */
   readonly port?: number | undefined
-  /** `database.max_databases` of each node; its port ranges are twice as large. */
-  readonly maxDatabases: number
+  /** The most awake replicas of each node; its port ranges are twice as large. */
+  readonly maxAwake: number
   readonly logger: Logger
 }
 
@@ -57,7 +75,7 @@ export const makePlan = async (init: PlanInit): Promise<HeldPlan> => {
   const { directory, logger } = init
   const earlier = await readPlan(directory)
   const before = earlier?.nodes ?? []
-  const count = init.nodes ?? (before.length > 0 ? before.length : DEFAULT_NODES)
+  const count = init.nodes ?? (before.length > 0 ? before.length : (init.defaultNodes ?? DEFAULT_NODES))
   if (count < before.length)
     throw new DbClusterError(
       'CONFIG_INVALID',
@@ -70,7 +88,8 @@ export const makePlan = async (init: PlanInit): Promise<HeldPlan> => {
   const { blocks, guards } = await addBlocks(init, before, count - before.length)
   const added = await Promise.all(blocks.map((block, at) => addNode(init, `node${before.length + at + 1}`, block)))
   const nodes = [...before, ...added]
-  const { key, record } = earlier === undefined ? createApiKey({ app: APP, scope: 'admin' }) : keyOf(earlier)
+  const { key, record } =
+    init.key ?? (earlier === undefined ? createApiKey({ app: APP, scope: 'admin' }) : keyOf(earlier))
   const api = await chooseApiPort({ asked: init.port, spare: nodes[0] ? ownApiPort(nodes[0]) : 0 })
   const plan: Plan = {
     version: 1,
@@ -86,35 +105,41 @@ export const makePlan = async (init: PlanInit): Promise<HeldPlan> => {
   return { plan, guards: joinGuards([held, guards, api.guards]) }
 }
 
+/** A key that the user has chosen, with its record. @throws DbClusterError `CONFIG_INVALID` */
+export const givenKey = (key: string): KeyWithRecord => {
+  const parts = parseApiKey(key)
+  if (parts !== undefined)
+    return { key, record: { id: parts.id, app: APP, scope: 'admin', hash: `sha256:${hash('sha256', parts.secret)}` } }
+  throw new DbClusterError('CONFIG_INVALID', 'the value of --api-key does not have the form dbc_ID_SECRET', {
+    hint: 'give one such as dbc_test_secret: ID has 1 to 64 letters and digits, and SECRET has 1 to 128',
+  })
+}
+
 const keyOf = ({ apiKey, apiKeyRecord }: Plan) => ({ key: apiKey, record: apiKeyRecord })
 
-const rangeOf = (maxDatabases: number): number => Math.max(RANGE_MIN_PORTS, 2 * maxDatabases)
+const rangeOf = (maxAwake: number): number => Math.max(RANGE_MIN_PORTS, 2 * maxAwake)
 
-const addBlocks = (
-  { maxDatabases }: PlanInit,
-  before: readonly PlannedNode[],
-  count: number,
-): Promise<ChosenBlocks> => {
+const addBlocks = ({ maxAwake }: PlanInit, before: readonly PlannedNode[], count: number): Promise<ChosenBlocks> => {
   const used = new Set(before.flatMap(({ guardPorts }) => guardPorts))
-  const blocksEach = Math.ceil((HEAD_PORTS + 2 * rangeOf(maxDatabases)) / BLOCK_PORTS)
+  const blocksEach = Math.ceil((HEAD_PORTS + 2 * rangeOf(maxAwake)) / BLOCK_PORTS)
   return choosePortBlocks(count, blocksEach, used)
 }
 
 const addNode = async (
-  { directory, maxDatabases, logger }: PlanInit,
+  { directory, maxAwake, logger }: PlanInit,
   name: string,
   { start, guardPorts }: PortBlocks,
 ): Promise<PlannedNode> => {
   const file = join(clusterFiles(directory).dataDir(name), 'keys', 'identity.key')
   const { peerId } = await loadOrCreateIdentity(file, logger)
   const http = start + HEAD_PORTS
-  const raft = http + rangeOf(maxDatabases)
+  const raft = http + rangeOf(maxAwake)
   return {
     name,
     peerId,
     port: start + 1,
     httpPorts: { start: http, end: raft - 1 },
-    raftPorts: { start: raft, end: raft + rangeOf(maxDatabases) - 1 },
+    raftPorts: { start: raft, end: raft + rangeOf(maxAwake) - 1 },
     guardPorts,
   }
 }

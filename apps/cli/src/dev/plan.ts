@@ -51,6 +51,19 @@ export const clusterFiles = (directory: string) => ({
   log: (name: string): string => join(directory, 'logs', `${name}.log`),
 })
 
+/** Keeps keys and data out of git. It names each file, because the directory may hold a user's files too. */
+export const GITIGNORE = `# Written by \`dbcluster dev\`.
+/.gitignore
+/backups/
+/cluster.json
+/dev.json
+/example.mjs
+/keys/
+/logs/
+/node[0-9]*
+/process.lock
+`
+
 /** The plan of an earlier run in this directory. @throws DbClusterError `CONFIG_INVALID` when it can't be read */
 export const readPlan = async (directory: string): Promise<Plan | undefined> => {
   const file = clusterFiles(directory).plan

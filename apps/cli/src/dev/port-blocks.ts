@@ -110,6 +110,6 @@ export const choosePortBlocks = async (
   if (blocks.length === count) return { blocks, guards }
   await guards.release()
   throw new DbClusterError('PORTS_EXHAUSTED', `found ${blocks.length} free blocks of ${size} ports, need ${count}`, {
-    hint: `ports from ${FIRST_PORT} on are looked at; stop other development clusters, or ask for fewer nodes`,
+    hint: `ports from ${FIRST_PORT} on are looked at; stop other development clusters, or ask for fewer nodes or a lower database.max_awake`,
   })
 }

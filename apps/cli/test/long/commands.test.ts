@@ -122,7 +122,8 @@ describe('dbcluster keys', () => {
     [['keys', 'api', '--app', 'a', '--scope', 'all'], 'read, write, admin'],
     [['keys', 'create'], 'add --app NAME'],
     [['dev', '--nodes', '0'], 'from 1 to 15'],
-    [['dev', '--port', 'x'], 'from 1 to 65535'],
+    [['dev', '--port', 'x'], 'from 0 to 65535'],
+    [['dev', '--demo', '--', 'true'], 'does not go with a command'],
     [['devv'], 'dev'],
   ])('%j is refused with a word on %j', (args, words) => {
     const { status, stderr } = dbcluster(...args)

@@ -1,7 +1,7 @@
 import { readdir, readFile, stat } from 'node:fs/promises'
 import { join, posix, resolve } from 'node:path'
 import { type Migrations, prepareMigrations } from '@dbcluster/client'
-import { DbClusterError, LIMITS } from '@dbcluster/protocol'
+import { DbClusterError, LIMITS } from '@dbcluster/protocol/client'
 import { formatBytes } from '../../terminal/units.js'
 
 /** The migrations of a folder. */

@@ -74,7 +74,7 @@ export const serveSpawner = (channel: SpawnerChannel, { end, isNodeThere, orphan
       if (await isNodeThere().catch(() => true)) missing = 0
       // A later node may have adopted and paused them.
       else signalAll(missing >= POLLS ? 'SIGTERM' : 'SIGCONT')
-      await pause(orphansMs / POLLS)
+      await Promise.race([pause(orphansMs / POLLS), Promise.all([...running.values()].map(({ exited }) => exited))])
     }
     end()
   }
