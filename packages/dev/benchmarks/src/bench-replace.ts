@@ -24,7 +24,7 @@ const stored = async (run: Run): Promise<void> => {
     await untilNone(run, 'seconds that the history lags', () => network.gauge(node, 'history_lag_seconds'))
 }
 
-/** Kills a node with its processes, starts an empty one, and waits until each database has three replicas again. */
+/** Kills a node with its processes, forgets it, starts an empty one, and waits until each database has three replicas again. */
 const replace = (run: Run): Promise<void> =>
   underLoad(run, loadsOf(run), async () => {
     const { network, journal, signal } = run
@@ -33,11 +33,13 @@ const replace = (run: Run): Promise<void> =>
     await lost.kill('SIGKILL')
     for (const orphan of processesIn(lost.dataDir)) signalProcess(orphan, 'SIGKILL')
     network.retire(lost)
-    if (!spare.running) await network.add(SPARE)
+    if (!spare.running) {
+      await network.command(`node forget ${lost.peerId}`, signal)
+      await network.add(SPARE)
+    }
     await untilNone(run, 'nodes that wait', async () => 1 - (await network.gauge(spare, 'admitted')))
     await untilNone(run, 'missing replicas', () => network.gauge(first, 'replicas_missing'))
     journal.note('from the kill until no replica is missing', secondsSince(sinceMs))
-    await network.command(`node forget ${lost.peerId}`, signal)
   })
 
 /** No two loads use the same database, so each knows the rows that it must find. */

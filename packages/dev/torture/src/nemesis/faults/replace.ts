@@ -57,9 +57,10 @@ export const replaceAsleep: Fault = {
  */
 const lose = async (field: Field, member: Member, resting?: string): Promise<void> => {
   for (const name of field.databases) if (name !== resting) await field.recovered(name, REPLACED_LIMIT_MS)
+  // A small network admits nobody while a member is down.
+  if (field.members.length <= MEMBERS_MIN) await field.cluster.addMember()
   await member.powerCut()
   field.lost.add(member)
-  if (field.members.length < MEMBERS_MIN) await field.cluster.addMember()
 }
 
 /** Whole again, without the lost node. */
