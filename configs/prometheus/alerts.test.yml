@@ -286,3 +286,14 @@ tests:
           - { labels: '{alertname="DbclusterMajorityInOneZone"}', value: 1 }
       - expr: ALERTS{alertstate="firing"}
         eval_time: 75m
+
+  - name: the name of a node does not resolve for longer than its start takes
+    interval: 1m
+    input_series:
+      - { series: 'dbcluster_node_name_unresolved{job="dbcluster", instance="db1"}', values: "0x3 1 0x5" }
+      - { series: 'dbcluster_node_name_unresolved{job="dbcluster", instance="db2"}', values: "1x10" }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples:
+          - { labels: '{alertname="DbclusterNameUnresolved", instance="db2"}', value: 1 }

@@ -153,6 +153,17 @@ groups:
             Only the backup store has their later writes. The logs name the databases: "The disks of a database were set back".
           runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#disks-were-set-back
 
+      - alert: DbclusterNameUnresolved
+        expr: max by (job, instance) (dbcluster_node_name_unresolved) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The advertised name of {{ $labels.instance }} does not resolve"
+          description: >-
+            Its replicas cannot be reached. Add the name to DNS, or correct `node.advertise_address`.
+          runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#a-name-does-not-resolve
+
       - alert: DbclusterClockWrong
         expr: max by (job, instance) (abs(dbcluster_node_clock_skew_seconds)) > 1
         for: 1m

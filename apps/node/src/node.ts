@@ -8,7 +8,7 @@ import { addProcessMetrics } from '@dbcluster/gateway'
 import { type Inviter, openInviter } from '@dbcluster/join'
 import { openStore } from '@dbcluster/metadata'
 import { createMonitor, createNodeMetrics, LogTap, type Monitor, serveMetrics } from '@dbcluster/monitor/node'
-import { createNetPortProbe, createPortAllocator, rangeSize } from '@dbcluster/ports'
+import { rangeSize } from '@dbcluster/ports'
 import { openLeaseMemory, QueryGates, QueryService, Throttle } from '@dbcluster/query'
 import { Connection, FileReader } from '@dbcluster/reader'
 import {
@@ -53,7 +53,8 @@ import { openEraser } from './open-eraser.js'
 import { openKeys, openNetwork } from './open-network.js'
 import { openRestoreTests } from './open-restore-tests.js'
 import { openServing } from './open-serving.js'
-import { portSource } from './port-source.js'
+import { OwnName } from './own-name.js'
+import { openPorts, portSource } from './port-source.js'
 import { removeLeftovers } from './remove-leftovers.js'
 import { replicaSecrets } from './replica-secrets.js'
 import { serveQueries } from './serve-queries.js'
@@ -100,12 +101,9 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   const { nowMs, reachedMs } = clock
   const entrances = () => inviter.entrances()
   const network = openNetwork(config, { keys, identity, others }, { logger, entrances, healthNotes })
-  const ports = createPortAllocator({ http: config.database.httpPorts, raft: config.database.raftPorts })({
-    probeHttp: createNetPortProbe('127.0.0.1'),
-    probeRaft: createNetPortProbe(advertiseAddress),
-    random: Math.random,
-    nowMs: systemClock.nowMs,
-  })
+  const { ports, raftListenHost } = await openPorts(config)
+  const ownName = new OwnName(advertiseAddress, logger)
+  onStop(ownName.watch())
   const processesPerTenant = Math.max(2, availableParallelism())
   // One database gets a quarter of all processes, and so one for each processor.
   const processesMax = 4 * processesPerTenant
@@ -126,7 +124,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   onStop(() => elections.close())
   const { timing } = config.rqlite
   const dateMs = () => clock.settled().then(nowMs)
-  const replicas = createReplicaHost({ dataDir, binary, timing, holdsLogs: keepsHistory, dateMs })({
+  const replicas = createReplicaHost({ dataDir, binary, timing, holdsLogs: keepsHistory, dateMs, raftListenHost })({
     logger,
     ports,
     security: createReplicaSecurity(replicaSecrets(keys)),
@@ -194,7 +192,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   const monitor: Monitor = createMonitor(
     {
       ...{ config, coordinator, network, replicas, sizes, gates, backups, logTap, metrics, logger, clock },
-      restoreTests,
+      ...{ restoreTests, ownName },
       version: VERSION,
       rqliteVersion: binary.version,
       machine: { measureMachine, measureProcessTree, listeningPorts },

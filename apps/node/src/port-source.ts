@@ -1,6 +1,24 @@
+import type { NodeConfig } from '@dbcluster/config'
+import { chooseRaftListenHost } from '@dbcluster/config/internal'
 import type { PortSource } from '@dbcluster/coordinator'
-import type { PortAllocator } from '@dbcluster/ports'
+import { createNetPortProbe, createPortAllocator, type PortAllocator } from '@dbcluster/ports'
 import { successorName } from '@dbcluster/protocol'
+import { systemClock } from '@dbcluster/runtime'
+
+/** The ports of the replicas, and the local address on which those of Raft are bound. */
+export const openPorts = async ({
+  node,
+  database,
+}: NodeConfig): Promise<{ readonly ports: PortAllocator; readonly raftListenHost: string }> => {
+  const raftListenHost = await chooseRaftListenHost(node, (host) => createNetPortProbe(host)(0))
+  const ports = createPortAllocator({ http: database.httpPorts, raft: database.raftPorts })({
+    probeHttp: createNetPortProbe('127.0.0.1'),
+    probeRaft: createNetPortProbe(raftListenHost),
+    random: Math.random,
+    nowMs: systemClock.nowMs,
+  })
+  return { ports, raftListenHost }
+}
 
 /** The coordinator's view of the port allocator: offers under a lease's name, replicas under their database's. */
 export const portSource = (ports: PortAllocator, host: string): PortSource => ({

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { loadGatewayConfig, loadNodeConfig, loadSharedSettings } from '../src/index.js'
+import { chooseRaftListenHost } from '../src/internal.js'
 
 const directory = '/srv/dbcluster'
 const [KEY, OTHER_KEY] = ['ab'.repeat(32), 'cd'.repeat(32)]
@@ -56,6 +57,22 @@ describe('founders', () => {
     const shared = loadSharedSettings({ directory, sets: [`network.secret=${KEY}`, 'discovery.founders=a'] })
     expect(shared).toEqual({ node: [], nodeFiles: [], gateway: [] })
   })
+})
+
+test.each([
+  ['node1', '0.0.0.0', '0.0.0.0'],
+  ['node1', '0.0.0.0 ::', '::'],
+  ['192.0.2.9', '0.0.0.0', '0.0.0.0'],
+  ['node1', '127.0.0.1 10.0.0.1', '10.0.0.1'],
+  ['node1', '127.0.0.1', '127.0.0.1'],
+  ['10.0.0.2', '0.0.0.0', '10.0.0.2'],
+  ['second-card', '10.0.0.1', 'second-card'],
+  ['127.0.0.1', '0.0.0.0', '127.0.0.1'],
+  ['localhost', '0.0.0.0', 'localhost'],
+])('a node that advertises %s and listens on %s binds Raft to %s', async (advertiseAddress, hosts, expected) => {
+  const listenAddresses = hosts.split(' ').map((host) => `/ip${host.includes(':') ? 6 : 4}/${host}/tcp/1`)
+  const canBind = async (host: string): Promise<boolean> => ['10.0.0.2', 'second-card'].includes(host)
+  expect(await chooseRaftListenHost({ advertiseAddress, listenAddresses }, canBind)).toBe(expected)
 })
 
 describe('a gateway', () => {

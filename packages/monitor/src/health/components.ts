@@ -43,6 +43,7 @@ export interface HealthComponents {
       | 'scrub'
       | 'wakes'
       | 'clockSkewMs'
+      | 'unresolvedName'
       | 'restoreTests'
       | 'doubtedMembers'
       | 'setBacks'

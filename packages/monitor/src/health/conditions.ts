@@ -9,6 +9,7 @@ import {
   SCRUB_OVERDUE,
 } from './damage-conditions.js'
 import { DATABASES_SET_BACK, DISKS_SET_BACK, NODE_CLONED } from './disk-conditions.js'
+import { NAME_UNRESOLVED } from './name-unresolved.js'
 import { RESTORE_TEST_FAILED, RESTORE_TEST_LATE } from './restore-tests.js'
 import { NETWORK_ALMOST_FULL, NETWORK_FULL } from './room-conditions.js'
 import { countIn, type Member, namesIn, type Situation } from './situation.js'
@@ -256,6 +257,7 @@ export const CONDITIONS: readonly Condition[] = [
   WAKES_WAIT,
   REQUESTS_FAIL,
   CLOCK_WRONG,
+  NAME_UNRESOLVED,
   BACKUP_STORE_WRONG,
   DATABASES_SET_BACK,
   HISTORY_LAGS,

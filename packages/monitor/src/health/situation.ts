@@ -29,6 +29,8 @@ export interface Vitals {
   readonly history?: { readonly lagMs: number; readonly gapAgeMs?: number }
   /** How far its clock is ahead of the other nodes; 0 within the tolerance. */
   readonly clockSkewMs?: number
+  /** Its advertised name, while that does not resolve. @internal */
+  readonly unresolvedName?: string | undefined
   /** The members that it knows to wait with an old disk, and to run twice. */
   readonly doubtedMembers?: Readonly<Record<'old' | 'cloned', readonly string[]>> | undefined
   /** The databases that it has recently found set back behind their backups. */

@@ -66,6 +66,8 @@ export interface NodeGauges {
   /** @internal */
   clockSkewMs?(): number
   /** @internal */
+  isNameUnresolved?(): boolean
+  /** @internal */
   restoreTests?(): RestoreTestsStatus | undefined
   /** @internal */
   diskCopies?(): Readonly<Record<'old' | 'cloned' | 'setBacks', number>>
@@ -124,6 +126,9 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labels: D
     'dbcluster_node_clock_skew_seconds',
     'How far the clock of this node is ahead of the other nodes; 0 within a second',
     () => (gauges.clockSkewMs?.() ?? 0) / 1_000,
+  )
+  gauge('dbcluster_node_name_unresolved', '1 while the advertised name of this node does not resolve, else 0', () =>
+    Number(gauges.isNameUnresolved?.() ?? false),
   )
   for (const [name, help, key] of [
     ['dbcluster_node_old_disks', 'Members that wait with an older copy of their disk', 'old'],

@@ -34,6 +34,7 @@ export const watchHealth = (watched: Watched, scrub: () => ScrubVitals): Health 
       doubtedMembers: coordinator.doubtedMembers,
       ...(watched.restoreTests && { restoreTests: watched.restoreTests.status() }),
       clockSkewMs: clock?.skewMs ?? 0,
+      unresolvedName: watched.ownName?.unresolved,
     }),
     post: webhookUrl === undefined ? undefined : postTo(webhookUrl),
   })

@@ -61,6 +61,7 @@ export const createMonitor = (given: MonitorComponents, sources: UsageSources): 
         }),
         restoreTests: () => given.restoreTests?.status(),
         clockSkewMs: () => given.clock?.skewMs ?? 0,
+        isNameUnresolved: () => given.ownName?.unresolved !== undefined,
         scrub: scrub.gauges,
         wakesRefused: () => given.gates.refusals ?? 0,
         stuckWrites: () => stuckWritesOf(watched, health.census).length,

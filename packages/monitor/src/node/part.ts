@@ -108,6 +108,8 @@ export interface MonitorComponents extends Pick<HealthComponents, 'admissionWait
   readonly backups: { status(): BackupsStatus } | undefined
   /** Undefined on a node that tests no restores. @internal */
   readonly restoreTests?: { status(): RestoreTestsStatus } | undefined
+  /** Has the advertised name while that does not resolve. @internal */
+  readonly ownName?: { readonly unresolved: string | undefined }
   readonly logTap: LogTap
   readonly metrics: Pick<NodeMetrics, 'clientRequests' | 'watch'>
   readonly logger: Logger

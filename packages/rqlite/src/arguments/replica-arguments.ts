@@ -21,10 +21,12 @@ export const replicaArguments = (binary: RqliteBinary, spec: ReplicaSpec, dataDi
   const { capabilities } = binary
   checkText('raftId', spec.raftId)
   checkText('raftHost', spec.raftHost)
+  const { raftHost, raftListenHost = raftHost, raftPort } = spec
   return [
     ...['-node-id', spec.raftId],
     ...['-http-addr', `127.0.0.1:${spec.httpPort}`],
-    ...['-raft-addr', hostAndPort(spec.raftHost, spec.raftPort)],
+    ...['-raft-addr', hostAndPort(raftListenHost, raftPort)],
+    ...(raftListenHost === raftHost ? [] : ['-raft-adv-addr', hostAndPort(raftHost, raftPort)]),
     ...[capabilities.heartbeatFlag, `${timing.heartbeatMs}ms`],
     ...['-raft-election-timeout', `${timing.electionMs}ms`],
     ...['-raft-leader-lease-timeout', `${timing.leaderLeaseMs}ms`],

@@ -37,8 +37,10 @@ export interface ReplicaSpec {
   readonly directory: string
   /** On 127.0.0.1. */
   readonly httpPort: number
-  /** Host on which the Raft port is bound and under which the other replicas reach it. */
+  /** Host under which the other replicas reach the Raft port. */
   readonly raftHost: string
+  /** The local address on which the Raft port is bound. @default raftHost @internal */
+  readonly raftListenHost?: string | undefined
   readonly raftPort: number
   readonly start: ReplicaStart
   readonly timing: TimingProfile | ReplicaTiming

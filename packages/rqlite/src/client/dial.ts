@@ -43,6 +43,13 @@ export const dial = async (to: Address, sibling?: ReplicaSpec, limitMs = DIAL_LI
   }
 }
 
+/** Where a node reaches the Raft port of its own replica. Its advertised address may not lead back from behind a NAT. */
+export const ownAddress = ({ raftHost, raftListenHost = raftHost, raftPort }: ReplicaSpec): Address => ({
+  // rqlited takes both families on either wildcard.
+  host: raftListenHost === '0.0.0.0' || raftListenHost === '::' ? '127.0.0.1' : raftListenHost,
+  port: raftPort,
+})
+
 /** Splits a Raft address, `host:port`. */
 export const addressOf = (address: string): Address => {
   const { hostname, port } = new URL(`tcp://${address}`)

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
-import { addressOf, dial } from '../client/dial.js'
+import { addressOf, dial, ownAddress } from '../client/dial.js'
 import { raftClientTls } from '../client/raft-tls.js'
 import type { RaftView } from '../internals/raft-view.js'
 import { ENTRIES_OF_TERM_0, RAFT, TIMEOUT_NOW, voteForNobody } from '../internals/raft-wire.js'
@@ -38,7 +38,7 @@ const send = async (spec: ReplicaSpec, requests: readonly Buffer[], limitMs = SE
   let finding: Finding = 'frozen'
   let socket: Socket | undefined
   try {
-    const [to, tls] = [{ host: spec.raftHost, port: spec.raftPort }, raftClientTls(spec)]
+    const [to, tls] = [ownAddress(spec), raftClientTls(spec)]
     socket = tls === undefined ? connect(to) : connectTls({ ...to, ...tls })
     socket.setNoDelay(true).on('error', () => undefined)
     await once(socket, tls === undefined ? 'connect' : 'secureConnect', { signal })

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { ReplicaSpec, ReplicaStart } from '../arguments/replica-spec.js'
 import { timingOf } from '../arguments/timing.js'
-import { type Address, addressOf, dial } from '../client/dial.js'
+import { type Address, addressOf, dial, ownAddress } from '../client/dial.js'
 import type { RqliteClient } from '../client/rqlite-client.js'
 import { lookAgainMs } from '../process/look-again.js'
 import { raftPortOf } from './raft-port.js'
@@ -51,7 +51,7 @@ const isMajorityUp = async (own: ReplicaSpec, signal: AbortSignal, { mayDepose =
   if (start.kind !== 'restart' || start.voters === undefined) return false
   const { heartbeatMs } = timingOf(timing)
   const others = start.voters.filter(({ id }) => id !== own.raftId).map(({ address }) => addressOf(address))
-  const all = [{ host: own.raftHost, port: own.raftPort }, ...others]
+  const all = [ownAddress(own), ...others]
   const up = new Set<number>()
   const downAtMs = all.map(() => Number.NEGATIVE_INFINITY)
   const look = async (index: number, address: Address): Promise<void> => {

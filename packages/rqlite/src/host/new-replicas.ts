@@ -22,7 +22,7 @@ interface Components extends Pick<HostComponents, 'security' | 'fetchFile'> {
 
 /** The part of a host that makes replicas without a process. */
 export const createNewReplicas = (
-  { dataDir, timing, dateMs }: ReplicaHostInit,
+  { dataDir, timing, dateMs, raftListenHost }: ReplicaHostInit,
   { tasks, room, seeds, security, stop, takeName, fetchFile, integrity }: Components,
 ): NewReplicas => {
   const copies = new ReplicaCopies(dataDir, { tasks, fetchFile, stop, dateMs, integrity })
@@ -31,7 +31,8 @@ export const createNewReplicas = (
     write: (replica) =>
       tasks.take(replica.name, async (signal) => {
         const launch = { start: { kind: 'restart' }, recovery: 0 } as const
-        const spec = replicaSpecOf(replica, { directory: join(dataDir, replica.name), ...launch, timing, security })
+        const directory = join(dataDir, replica.name)
+        const spec = replicaSpecOf(replica, { directory, ...launch, timing, security, raftListenHost })
         if (await room.look()) throw noRoom(dataDir)
         await makeRoom({ dataDir, dateMs }, replica.name, spec, stop)
         return writeReplica(replica, spec, { seeds, signal })

@@ -27,6 +27,8 @@ export interface ReplicaHostInit {
   readonly dataDir: string
   readonly binary: RqliteBinary
   readonly timing: TimingProfile | ReplicaTiming
+  /** The local address on which Raft listens. @default the host of each assignment @internal */
+  readonly raftListenHost?: string
   /** The time that a directory gets when it is set aside. @default that of this machine @internal */
   readonly dateMs?: () => Promise<number>
   /** @deprecated It has no effect. The coordinator decides how many replicas start at once. */

@@ -72,7 +72,8 @@ export class ReplicaStarter {
     const launch = await prepareStart(request, { directory, marks, logger, reservePorts, verify, stopStrays })
     if ('type' in launch) return listener(launch)
     const { stopped, ...how } = launch
-    const spec = replicaSpecOf(request, { directory, ...how, timing: this.#init.timing, security })
+    const { timing, raftListenHost } = this.#init
+    const spec = replicaSpecOf(request, { directory, ...how, timing, security, raftListenHost })
     const start = await this.#host.seeds.prepareReplica(spec, request.decree, { stopStrays, signal })
     // A replica that started now would outlive this node: those that run are stopped already.
     if (start === undefined || this.#host.isStopping()) return

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import { mkdtemp, open, rm, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { HostPort, NodeConfig, PortRange } from '@dbcluster/config'
+import { chooseRaftListenHost } from '@dbcluster/config/internal'
 import { createNetPortProbe } from '@dbcluster/ports'
 import { toDbClusterError } from '@dbcluster/protocol'
 import { OLDEST_LEVEL, UPGRADE_ADVICE } from '@dbcluster/protocol/internal'
@@ -178,13 +179,14 @@ export const checkPorts = async ({ node, database, http, metrics }: NodeConfig):
   }
   const needed = awakeMaxOf(database)
   const forHttp = await countFree('127.0.0.1', database.httpPorts, needed)
-  const forRaft = await countFree(node.advertiseAddress, database.raftPorts, needed)
+  const raftHost = await chooseRaftListenHost(node, (host) => createNetPortProbe(host)(0))
+  const forRaft = await countFree(raftHost, database.raftPorts, needed)
   const room = Math.min(forHttp, forRaft)
   if (room >= needed) return { status: 'ok', message: `its ports are free, also for ${room} awake replicas` }
   return {
     status: room === 0 ? 'failed' : 'warning',
-    message: `for ${needed} awake replicas, ${forHttp} HTTP ports are free on 127.0.0.1 and ${forRaft} Raft ports on ${node.advertiseAddress}`,
-    hint: 'move or widen database.port_range_*, and check that node.advertise_address is an address of this machine',
+    message: `for ${needed} awake replicas, ${forHttp} HTTP ports are free on 127.0.0.1 and ${forRaft} Raft ports on ${raftHost}`,
+    hint: 'move or widen database.port_range_*',
   }
 }
 

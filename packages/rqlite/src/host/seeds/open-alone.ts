@@ -31,7 +31,7 @@ export const openAlone = async (
   of: ReplicaSpec,
   { binary, logger, processes, signal }: LoneStart,
 ): Promise<void> => {
-  const spec = { ...of, ...(await loopbackPorts()), raftHost: '127.0.0.1' }
+  const spec = { ...of, ...(await loopbackPorts()), raftHost: '127.0.0.1', raftListenHost: undefined }
   const { directory, raftId, raftHost, raftPort } = spec
   const { data, member } = replicaFiles(directory)
   await linkOrCopy(file, beginFirstSnapshot(directory))

@@ -87,7 +87,7 @@ export const receiveSeed = async (spec: ReplicaSpec, seed: AwaitedSeed): Promise
       })
       server.once('error', reject)
       signal.addEventListener('abort', () => reject(signal.reason), { once: true })
-      server.listen(spec.raftPort, spec.raftHost)
+      server.listen(spec.raftPort, spec.raftListenHost ?? spec.raftHost)
     })
   } finally {
     server.close()

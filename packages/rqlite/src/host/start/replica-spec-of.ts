@@ -7,7 +7,7 @@ export type Launch = Required<Pick<ReplicaSpec, 'start' | 'recovery'>>
 /** Converts a request to start a replica into the settings of the replica's rqlited process. */
 export const replicaSpecOf = (
   { name, assignment, decree }: Omit<HostedReplicaRequest, 'start'>,
-  rest: Launch & Pick<ReplicaSpec, 'directory' | 'timing' | 'security'>,
+  rest: Launch & Pick<ReplicaSpec, 'directory' | 'timing' | 'security' | 'raftListenHost'>,
 ): ReplicaSpec => ({
   database: name,
   clusterId: decree.clusterId,

@@ -1,0 +1,1 @@
+export { chooseRaftListenHost } from './raft-listen-host.js'
