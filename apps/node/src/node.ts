@@ -288,7 +288,8 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   onStop(() => serving && Promise.race([serving.stop(), pause(HTTP_HEAD_START_MS, undefined, { ref: false })]))
   const sources = serving === undefined ? [metrics.registry] : [metrics.registry, serving]
   const { listen } = config.metrics
-  if (listen !== undefined) onStop(await serveMetrics(sources, listen, () => whyNotReady({ coordinator, network })))
+  const probed = { coordinator, network, ownName }
+  if (listen !== undefined) onStop(await serveMetrics(sources, listen, () => whyNotReady(probed)))
   onStop(await disk.start(() => coordinator.refreshSelf()))
   coordinator.refreshSelf()
   await announceStart(config, { coordinator, network, httpUrl, logger })
