@@ -30,5 +30,5 @@ export const coordinatorInitOf = ({ database, discovery }: NodeConfig) =>
  */
 export const isFounder = async ({ node, discovery }: NodeConfig, others: readonly string[]): Promise<boolean> => {
   const { mayFound = true, founders } = discovery
-  return mayFound && (founders.length > 0 || others.length === 0) && !(await hasStoreAside(metadataOf(node.dataDir)))
+  return (founders.length > 0 || (mayFound && others.length === 0)) && !(await hasStoreAside(metadataOf(node.dataDir)))
 }
