@@ -113,8 +113,8 @@ class ProcessCluster implements DevCluster {
     const { say, warn, logger } = this.#components
     const maxAwake = checkSets(sets)
     const key = apiKey === undefined ? undefined : givenKey(apiKey)
-    for (const folder of [this.#files.logs, this.#files.backups]) await mkdir(folder, { recursive: true, mode: 0o700 })
     this.#lock = await lockDataDirectory(directory)
+    for (const folder of [this.#files.logs, this.#files.backups]) await mkdir(folder, { recursive: true, mode: 0o700 })
     await createFileExclusive(join(directory, '.gitignore'), GITIGNORE)
     await rm(this.#files.cluster, { force: true })
     const earlier = await readPlan(directory)
