@@ -37,7 +37,6 @@ describe('the next step of a repair', () => {
     const ready = { newcomerReady: true }
     expect(plan([voter('a'), starting, voter('c', 'dead')], ready)).toEqual({ kind: 'wait' })
     expect(plan([voter('a'), starting, voter('c', 'dead'), voter('d')])).toMatchObject({ kind: 'remove', raftId: 'c' })
-    expect(plan([voter('a'), voter('b', 'dead'), voter('c', 'dead')], ready)).toMatchObject({ kind: 'remove' })
   })
 
   test('removes a lost voter before one whose node is dead, which may still vote', () => {
@@ -45,12 +44,15 @@ describe('the next step of a repair', () => {
     expect(plan(voters, { newcomerReady: true })).toMatchObject({ kind: 'remove', raftId: 'c' })
   })
 
-  test.each([
-    ['has left the network', {}, { hasLeft: true }],
-    ['is not connected', { isConnected: true }, {}],
-  ])('removes a dead voter whose node %s before one whose node may only have stalled', (_, stalled, gone) => {
-    const voters = [voter('a'), voter('b', 'dead', stalled), voter('c', 'dead', gone)]
+  test('removes a voter whose node has left the network before one whose node may return', () => {
+    const voters = [voter('a'), voter('b', 'dead'), voter('c', 'dead', { hasLeft: true })]
     expect(plan(voters, { newcomerReady: true })).toMatchObject({ kind: 'remove', raftId: 'c' })
+  })
+
+  test.each(['away', 'dead'] as const)('keeps a dead voter if the others would need one that is %s', (condition) => {
+    const voters = [voter('a'), voter('b', 'dead'), voter('c', condition)]
+    expect(plan(voters, { newcomerReady: true })).toEqual({ kind: 'wait' })
+    expect(plan([...voters, voter('d'), voter('e')], { newcomerReady: true, wanted: 5 })).toMatchObject({ raftId: 'b' })
   })
 
   test('has a third join before a leader of two, whose node is dead, strikes itself off', () => {

@@ -81,7 +81,7 @@ export const foundingStorm: Scenario = {
     'all volumes but that of one founder are emptied again and again during the first start; at most one network opens',
   world: (pick) => {
     const founders = pick(2, 4)
-    return equalNodes({ founders, names: founders + pick(0, 1), volumes: 4 })
+    return equalNodes({ founders, names: founders + pick(0, 1), volumes: 5 })
   },
   heals: false,
   play: (stage) => {
@@ -89,12 +89,16 @@ export const foundingStorm: Scenario = {
     const volumes = new Volumes(stage)
     const keeper = world.random.pick(volumes.current.slice(0, world.node(0).config.founders?.length))
     firstStart(stage, volumes)
-    emptyDuringFounding(stage, volumes, world.nodes.length, keeper)
+    emptyDuringFounding(stage, volumes, world.random.integer(0, 6), keeper)
     world.run(15_000)
     faults.mend()
     for (let wave = 0; wave < 2; wave += 1) {
+      // The empty nodes may meet each other long before they find the one that remembers.
+      if (world.random.chance(0.6)) for (const { peerId } of world.nodes) world.network.block(keeper.peerId, peerId)
       for (const node of [...volumes.current]) if (node !== keeper) volumes.empty(node)
-      world.run(4_000)
+      world.run(3_000)
+      world.network.heal()
+      world.run(1_500)
     }
   },
 }

@@ -37,7 +37,6 @@ export const standingsOf = (
     // The voter's node has lost its metadata store or left the roster. Even if that node is back, it has forgotten this replica.
     const hasLeft = !view.context.members.some((member) => raftId.startsWith(`${member.peerId}.${member.incarnation}.`))
     const condition = isLost || hasLeft ? 'dead' : nodeCondition(view, peerId)
-    const isConnected = view.context.isLive(peerId)
     const host = placed.find((one) => one.raftId === raftId)?.host
     const caughtUp = status === 'active'
     return {
@@ -46,7 +45,7 @@ export const standingsOf = (
       caughtUp,
       isLost,
       hasLeft,
-      isConnected,
+
       barsPorts,
       ...candidateOf(view.context, peerId, host),
     }

@@ -20,8 +20,6 @@ export interface VoterStanding extends Candidate {
   readonly isLost?: boolean
   /** Whether the roster lacks the store that made this replica. */
   readonly hasLeft?: boolean
-  /** Whether its node is connected. A dead node that is connected may only have stalled. */
-  readonly isConnected?: boolean
   /** Whether this voter has lost its data but still reserves its Raft ports. It may have to be removed first, to free ports for its replacement. */
   readonly barsPorts?: boolean
   /** The node to which the replica is being moved. */
@@ -69,15 +67,9 @@ export const planRepair = (facts: RepairFacts): RepairMove => {
   return { kind: 'nothing' }
 }
 
-/**
- * How likely a dead voter is to vote again, from 0 (never). The least likely one goes first. If another one went, the cluster would need
- * the hopeless voter for its majority.
- */
-const hopeOf = ({ isLost, hasLeft, isConnected }: VoterStanding): number => {
-  if (isLost) return 0
-  if (hasLeft) return 1
-  return isConnected ? 3 : 2
-}
+/** Orders dead voters by how surely they are gone. If another one went first, the cluster would need the hopeless one for its majority. */
+const hopeOf = ({ isLost, hasLeft }: VoterStanding): number => (isLost ? 0 : hasLeft ? 1 : MAY_RETURN)
+const MAY_RETURN = 2
 
 /**
  * Whether `voter` leads a two-voter cluster. Such a leader must stay until a third replica has joined, even if its node process has died.
@@ -88,14 +80,19 @@ const isLeaderOfTwo = ({ voters, leaderRaftId }: RepairFacts, voter: VoterStandi
   voters.length === 2 && voter !== undefined && voter.raftId === leaderRaftId
 
 /**
- * Returns the step that removes a dead voter, or `wait` if at least half of the other voters are still starting.
- * A starting voter may have a new address, and so be unreachable for the leader at first.
- * Meanwhile, the quorum may depend on the "dead" voter: an rqlited can outlive its node process and keep voting.
+ * Returns the step that removes a dead voter, or `wait` if at least half of the other voters are in doubt. Meanwhile, the quorum may depend
+ * on the "dead" voter: an rqlited can outlive its node process and keep voting.
+ *
+ * - A starting voter may have a new address, and so be unreachable for the leader at first.
+ * - Of two silent nodes, nobody knows which one returns. Without that one, the database would stay unavailable.
  */
 const removalOf = (dead: VoterStanding, voters: readonly VoterStanding[]): RepairMove => {
   const stay = voters.filter((voter) => voter !== dead)
-  const starting = stay.filter(({ condition, caughtUp }) => condition !== 'dead' && !caughtUp)
-  return starting.length < stay.length / 2 ? { kind: 'remove', raftId: dead.raftId, why: 'dead' } : { kind: 'wait' }
+  const doubtful = stay.filter(({ condition, caughtUp }) => {
+    const isSilent = condition === 'dead' || condition === 'away'
+    return (isSilent && hopeOf(dead) === MAY_RETURN) || (condition !== 'dead' && !caughtUp)
+  })
+  return doubtful.length < stay.length / 2 ? { kind: 'remove', raftId: dead.raftId, why: 'dead' } : { kind: 'wait' }
 }
 
 const surplusMove = ({ voters, ownRaftId }: RepairFacts, dead: readonly VoterStanding[]): RepairMove => {
