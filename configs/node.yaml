@@ -14,7 +14,7 @@ node:
   data_dir: "./data"
   # Addresses for connections of other nodes, gateways and applications.
   listen_addresses: ["/ip4/0.0.0.0/tcp/4001"]
-  # Host name or IP address by which the other nodes reach this node's Raft ports. Default: the first listen
+  # Host name or IP address by which the other nodes reach this node. Default: the first listen
   # address that isn't loopback; 0.0.0.0 stands for this machine's first external IPv4 address.
   # advertise_address: "10.0.0.1"
   # Maximum number of libp2p connections of gateways, SDK clients and commands. Members of the network do not count.
@@ -73,7 +73,7 @@ discovery:
   # anti_entropy_interval: 5s
 
 # The two secret keys of a network, with mode 0600. The first node creates them. Copy both files to every
-# other node before its first start.
+# other node before its first start. Or give all nodes the DBCLUSTER_NETWORK__SECRET of `dbcluster keys secret`.
 # network:
 #   key_file: "./data/keys/network.key"
 #   cluster_key_file: "./data/keys/cluster.key"

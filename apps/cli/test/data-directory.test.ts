@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createLogger, loadOrCreateKeys } from '@dbcluster/runtime'
+import { generateSecret, keysOfSecret } from '@dbcluster/runtime/internal'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import { readNodeAccess } from '../src/connection/data-directory.js'
 
@@ -9,7 +10,10 @@ let dataDir: string
 beforeEach(() => {
   dataDir = mkdtempSync(join(tmpdir(), 'dbcluster-access-'))
 })
-afterEach(() => rmSync(dataDir, { recursive: true }))
+afterEach(() => {
+  delete process.env.DBCLUSTER_NETWORK__SECRET
+  rmSync(dataDir, { recursive: true })
+})
 
 test.each([
   ['from the paths that the node has announced', 'secrets'],
@@ -28,5 +32,16 @@ test.each([
     cluster_key_file: join(dataDir, 'secrets', 'cluster.key'),
   }
   writeFileSync(join(dataDir, 'node.json'), JSON.stringify(announcement))
+  // That of another network.
+  process.env.DBCLUSTER_NETWORK__SECRET = generateSecret()
   expect([...(await readNodeAccess(dataDir)).networkKey]).toEqual([...networkKey])
+})
+
+test('a command takes the secret of a node from the environment, and says so if it is not there', async () => {
+  writeFileSync(join(dataDir, 'node.json'), JSON.stringify({ has_secret: true }))
+  const missing = { code: 'KEY_MISSING', hint: expect.stringContaining('DBCLUSTER_NETWORK__SECRET') }
+  await expect(readNodeAccess(dataDir)).rejects.toMatchObject(missing)
+  const secret = generateSecret()
+  process.env.DBCLUSTER_NETWORK__SECRET = secret
+  expect((await readNodeAccess(dataDir)).networkKey).toEqual(keysOfSecret(secret, 'it').networkKey)
 })

@@ -42,7 +42,10 @@ export const configReference = (program: 'node' | 'gateway'): string => {
   const rows = leafKeys(schema).map((key) => {
     const field = schemaAt(schema, key.split('.'))
     const preset = field?.default === undefined ? '' : `\`${JSON.stringify(field.default).replaceAll('"', '')}\``
-    return `| \`${key}\` | ${preset} | ${field?.description ?? ''} |`
+    const ofNode = key.replace('gateway.', 'http.')
+    const isRepeated =
+      program === 'gateway' && schemaAt(NodeFileSchema, ofNode.split('.'))?.description === field?.description
+    return `| \`${key}\` | ${preset} | ${isRepeated ? `See \`${ofNode}\`.` : (field?.description ?? '')} |`
   })
   return ['| key | default | meaning |', '|---|---|---|', ...rows].join('\n')
 }

@@ -102,6 +102,12 @@ describe('the command line', () => {
     )
   })
 
+  test('of a replica that only advertises its name', async () => {
+    const named = { ...spec, raftHost: 'node1', raftListenHost: '::' }
+    const args = replicaArguments(await binary('8', 'help-8.26'), named, '/data/app_users/rqlite')
+    expect(args.join(' ')).toContain('-raft-addr [::]:7001 -raft-adv-addr node1:7001 ')
+  })
+
   test('of a join on 10', async () => {
     const start = { kind: 'join', addresses: ['10.0.0.2:7002', '10.0.0.3:7003'] } as const
     const joining: ReplicaSpec = { ...spec, start, timing: 'lan', foreignKeys: false, shutdownStepdown: false }

@@ -58,7 +58,7 @@ export class FakeNetwork {
   readonly history = new Map<string, { readonly lagMs: number; readonly gapAgeMs?: number }>()
   readonly backupStores = new Map<string, { ids: string[]; isWrong: boolean }>()
   readonly backupLateMs = new Map<string, number>()
-  readonly vitals = new Map<string, Pick<Vitals, 'doubtedMembers' | 'setBacks'>>()
+  readonly vitals = new Map<string, Pick<Vitals, 'doubtedMembers' | 'setBacks' | 'unresolvedName'>>()
   readonly restoreTests = new Map<string, RestoreTestsStatus>()
   readonly wakes = new Map<string, { waiting: number; waitMs: number }>()
   readonly clockSkewMs = new Map<string, number>()
