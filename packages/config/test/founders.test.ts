@@ -93,3 +93,7 @@ describe('a gateway', () => {
     expect(warnings.at(-1)).toContain('give it to nodes only')
   })
 })
+
+test('an empty variable for the zone, as a pod without that label gets, means no zone', () => {
+  expect(loadNodeConfig({ directory, env: { DBCLUSTER_NODE__ZONE: '' } }).config.node.zone).toBeUndefined()
+})

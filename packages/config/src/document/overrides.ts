@@ -72,6 +72,8 @@ export const readEnvironment = (
     if (known.includes(key)) {
       // A variable of the full name is more exact than the alias.
       if (alias !== undefined && (text === '' || env[toVariable(alias)] !== undefined)) continue
+      // Kubernetes gives an empty text for a label that a pod lacks.
+      if (key === 'node.zone' && text === '') continue
       const path = key.split('.')
       overrides.push({ path, value: readValue(schemaAt(schema, path) ?? schema, text), source })
     } else if (!foreign.has(key)) {
