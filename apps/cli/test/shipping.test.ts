@@ -1,7 +1,9 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
+import { loadNodeConfig } from '@dbcluster/config'
 import { expect, test } from '@jest/globals'
 import { parse } from 'yaml'
+import { NETWORK_SETTINGS } from '../src/setup/render-config.js'
 
 const read = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8')
 
@@ -26,8 +28,16 @@ test.each([
   expect([status, stdout.includes('changeset publish --no-git-tag')]).toEqual([0, isPublished])
 })
 
-test('systemd and compose give a node the same three minutes to stop', () => {
+test('systemd, compose and the chart give a node the same three minutes to stop', () => {
   const { services } = parse(read('apps/node/compose.yaml'), { merge: true })
   expect(['node1', 'node2', 'node3'].map((name) => services[name].stop_grace_period)).toEqual(Array(3).fill('180s'))
   expect(read('apps/node/dbcluster-node.service')).toMatch(/^TimeoutStopSec=180s$/m)
+  expect(read('configs/helm/dbcluster/templates/_helpers.tpl')).toMatch(/^terminationGracePeriodSeconds: 180$/m)
+})
+
+test('the image has the settings that init chooses, and room for thousands of databases', () => {
+  const lines = [...read('apps/node/Dockerfile').matchAll(/^ +'(\w+: \{.*\})'/gm)].map(([, line]) => line)
+  const text = lines.join('\n')
+  for (const { path, value } of NETWORK_SETTINGS) expect(parse(text)).toHaveProperty([...path], value)
+  expect(loadNodeConfig({ text, directory: '/' }).config.database.maxDatabases).toBe(10_000)
 })

@@ -1,0 +1,28 @@
+{{- $name := include "dbcluster.name" . }}
+{{- $labels := include "dbcluster.labels" (list . "node") }}
+# Gives each node its name in DNS. Nodes must find each other before they are ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}-nodes
+  labels: {{- $labels | nindent 4 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {{- $labels | nindent 4 }}
+  ports:
+    - { name: libp2p, port: 4001, targetPort: libp2p }
+    - { name: metrics, port: 9100, targetPort: metrics }
+---
+# For applications.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}
+  labels: {{- $labels | nindent 4 }}
+  annotations: {{ toJson .Values.service.annotations }}
+spec:
+  type: {{ .Values.service.type }}
+  selector: {{- include "dbcluster.labels" (list . (ternary "gateway" "node" .Values.gateway.enabled)) | nindent 4 }}
+  ports:
+    - { name: http, port: 8080, targetPort: http }
