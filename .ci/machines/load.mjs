@@ -20,18 +20,27 @@ const startBalancer = () => {
 }
 
 /** Starts clients that write until this process ends: the SDK with all URLs, and a libSQL client through a balancer. */
-export const startLoad = async (addresses, key) => {
+export const startLoad = (addresses, key) => {
   startBalancer()
-  const URLS = addresses.map((address) => `http://${address}:8080`).join(',')
+  return startClients({
+    urls: addresses.map((address) => `http://${address}:8080`),
+    balancer: `http://${BALANCER}`,
+    key,
+  })
+}
+
+/** Starts those clients. The SDK gets `urls`, and the libSQL client gets the URL `balancer`. */
+export const startClients = async ({ urls, balancer, key }) => {
   // In a process of its own, because this one waits for its commands.
   const writer = fork(join(import.meta.dirname, 'writer.mjs'), {
-    env: { URLS, BALANCER: `http://${BALANCER}`, KEY: key },
+    env: { URLS: urls.join(','), BALANCER: balancer, KEY: key },
   })
   const ended = once(writer, 'exit').then(([code]) => Promise.reject(new Error(`the writer ended with ${code}`)))
   const answer = async () => (await Promise.race([once(writer, 'message'), ended]))[0]
   await answer()
   const ask = (question) => writer.send(question) && answer()
   return {
+    stop: () => writer.kill(),
     /** Waits for further writes of both clients, and reads all rows. @returns the faults */
     async check() {
       const before = await ask('count')

@@ -41,6 +41,27 @@ jobs:
         run: |
           sudo env "PATH=$PATH" "DBCLUSTER_RQLITED=$DBCLUSTER_RQLITED" npm run check:three-machines | tee "$RUNNER_TEMP/log"
           grep -q ' passed, 0 failed$' "$RUNNER_TEMP/log"
+  containers:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          # The check upgrades the volumes of an earlier release.
+          fetch-depth: 0
+      - uses: ./.github/actions/prepare
+      - run: sudo apt-get update && sudo apt-get install --yes podman runc catatonit netavark aardvark-dns iptables debootstrap debian-archive-keyring
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          environment-name: tools
+          create-args: --channel conda-forge docker-compose kubernetes-helm kubernetes-client kubernetes-server etcd
+      - run: sudo env "PATH=$MAMBA_ROOT_PREFIX/envs/tools/bin:$PATH" "DBCLUSTER_RQLITED=$DBCLUSTER_RQLITED" npm run check:containers
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-logs-containers
+          path: test-logs
+          if-no-files-found: ignore
   torture:
     runs-on: ubuntu-latest
     timeout-minutes: 90

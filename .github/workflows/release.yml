@@ -29,9 +29,39 @@ jobs:
     needs: version
     if: needs.version.outputs.is-release == 'true'
     uses: ./.github/workflows/nightly.yml
+  image:
+    needs: version
+    if: needs.version.outputs.is-release == 'true'
+    strategy:
+      matrix:
+        # The build runs the checks of rqlited, which depend on time. So each processor has its own runner, and none is emulated.
+        include:
+          - { processor: x64, runner: ubuntu-24.04 }
+          - { processor: arm64, runner: ubuntu-24.04-arm }
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: "24"
+      - run: npm run pack:dbcluster && tar -xzf dist/dbcluster.tgz -C dist
+      - run: docker build -t dbcluster dist/package
+      - name: Start three nodes and a gateway
+        working-directory: dist/package
+        run: |
+          docker run --rm dbcluster dbcluster keys secret >.env
+          docker compose up --wait --wait-timeout 300
+          docker compose exec node1 dbcluster db create myapp_first
+      - shell: bash
+        run: docker save dbcluster | gzip >dist/image.tar.gz
+      - uses: actions/upload-artifact@v4
+        with:
+          name: image-${{ matrix.processor }}
+          path: dist/image.tar.gz
   release:
-    needs: [version, nightly]
-    if: ${{ !cancelled() && needs.version.result == 'success' && contains(fromJSON('["success", "skipped"]'), needs.nightly.result) }}
+    needs: [version, nightly, image]
+    if: ${{ !cancelled() && needs.version.result == 'success' && contains(fromJSON('["success", "skipped"]'), needs.nightly.result) && contains(fromJSON('["success", "skipped"]'), needs.image.result) }}
     runs-on: ubuntu-latest
     timeout-minutes: 110
     permissions:

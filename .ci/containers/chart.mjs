@@ -1,0 +1,120 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { attempt, ROOT, run } from '../check-report.mjs'
+import { until } from '../machines/start-machines.mjs'
+import { makeSecrets } from './compose.mjs'
+import { create, kubectl } from './control-plane.mjs'
+import { podman } from './engine.mjs'
+
+const CHART = join(ROOT, 'configs/helm/dbcluster')
+const ZONE = 'topology.kubernetes.io/zone'
+const NEW_BACKUP_KEY = 'dbcluster backup new-key /tmp/key >&2 && cat /tmp/key'
+const NEEDED = ['image.repository=dbcluster', 'image.tag=latest', 'existingSecret=dbcluster']
+/** Each optional part, except those of {@link INSTALLED}. */
+const OTHER_PARTS = [
+  'backup.s3.bucket=backups',
+  'backup.s3.existingSecret=bucket',
+  'metrics.podMonitor.enabled=true',
+  'zones.required=true',
+  'storage.className=fast',
+  'service.type=LoadBalancer',
+  'image.pullSecrets[0].name=registry',
+  'env[0].name=NODE_OPTIONS',
+  'env[0].value=--max-old-space-size=4096',
+]
+const INSTALLED = [
+  'gateway.enabled=true',
+  'gateway.replicas=1',
+  'backup.existingClaim=backups',
+  'backup.encryptionSecret=backup-key',
+  'settings.database\\.max_databases=20000',
+]
+/** Values that the chart refuses, and a part of its message. */
+const REFUSED = [
+  ['existingSecret=', 'dbcluster keys secret'],
+  ['image.tag=', 'set image.repository and image.tag'],
+  ['replicas=2', 'replicas'],
+  ['replica=5', 'replica'],
+  ['settings.database.max_databases=5', 'settings'],
+  ['settings.discovery\\.founders=a', 'the chart sets discovery.founders itself'],
+  ['backup.s3.bucket=backups', 'needs an access key'],
+  ['backup.s3.bucket=backups,backup.existingClaim=backups', 'choose one store'],
+  ['backup.encryptionSecret=key', 'needs a store'],
+]
+
+const withValues = (values) => [CHART, ...[...NEEDED, ...values].map((value) => `--set=${value}`)]
+
+/** @returns the faults that show without a server */
+export const lintFaults = () => {
+  run('helm', ['lint', CHART])
+  for (const values of [[], OTHER_PARTS, INSTALLED]) run('helm', ['lint', '--strict', ...withValues(values)])
+  return REFUSED.flatMap(([value, expected]) => {
+    const { status, stderr } = attempt('helm', ['template', 'dbcluster', ...withValues([value])])
+    return status !== 0 && stderr.includes(expected) ? [] : [`${value} is not refused with "${expected}": ${stderr}`]
+  })
+}
+
+/** The namespace refuses pods that break the standard `restricted`, and warns of such templates. */
+const createNamespace = (name) => {
+  const labels = Object.fromEntries(
+    ['enforce', 'warn'].map((mode) => [`pod-security.kubernetes.io/${mode}`, 'restricted']),
+  )
+  create({ kind: 'Namespace', metadata: { name, labels } })
+}
+
+/** Fails if the server refuses a manifest or one of its fields, or warns of one. */
+export const checkManifests = () => {
+  createNamespace('manifests')
+  // Stands for the definition of the Prometheus Operator, and accepts any fields.
+  const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } }
+  create({
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
+    metadata: { name: 'podmonitors.monitoring.coreos.com' },
+    spec: {
+      group: 'monitoring.coreos.com',
+      scope: 'Namespaced',
+      names: { kind: 'PodMonitor', plural: 'podmonitors' },
+      versions: [{ name: 'v1', served: true, storage: true, schema }],
+    },
+  })
+  kubectl(['wait', '--for=condition=Established', 'crd', '--all'])
+  for (const values of [[], OTHER_PARTS, INSTALLED]) {
+    const manifests = run('helm', ['template', 'other', ...withValues(values)])
+    const strictly = ['--dry-run=server', '--validate=strict', '--warnings-as-errors']
+    kubectl(['apply', '--namespace=manifests', ...strictly, '--filename=-'], manifests)
+  }
+}
+
+/**
+ * Installs the chart, grows it to five nodes, and binds each pod to a machine.
+ * @param zones those of the machines. Without any, the machines have no zone
+ * @returns the pods and secrets, as the server has them
+ */
+export const installChart = async (zones) => {
+  const namespace = 'databases'
+  const there = `--namespace=${namespace}`
+  const get = (kind) => JSON.parse(kubectl(['get', there, kind, '--output=json'])).items
+  const machines =
+    zones.length === 0 ? [{ name: 'machine' }] : zones.map((name) => ({ name, labels: { [ZONE]: name } }))
+  create(...machines.map((metadata) => ({ kind: 'Node', metadata })))
+  createNamespace(namespace)
+  writeFileSync('/run/secrets.env', `${makeSecrets()}\n`)
+  kubectl(['create', 'secret', 'generic', 'dbcluster', there, '--from-env-file=/run/secrets.env'])
+  const key = podman('run', '--rm', '--network=none', 'dbcluster', 'sh', '-c', NEW_BACKUP_KEY)
+  create({ kind: 'Secret', metadata: { namespace, name: 'backup-key' }, stringData: { 'backup.key': `${key}\n` } })
+
+  run('helm', ['install', 'dbcluster', there, ...withValues(INSTALLED)])
+  const template = () => JSON.stringify(get('statefulsets')[0].spec.template)
+  const before = template()
+  run('helm', ['upgrade', 'dbcluster', there, ...withValues([...INSTALLED, 'replicas=5'])])
+  if (template() !== before) throw new Error('scaling has changed the template of the pods')
+  // No pod is ever ready here, so all five exist only if they start in parallel.
+  await until('five nodes and a gateway', () => get('pods').length === 6)
+  for (const [at, { metadata }] of get('pods').entries()) {
+    const target = { kind: 'Node', name: machines[at % machines.length].name }
+    const binding = JSON.stringify({ apiVersion: 'v1', kind: 'Binding', metadata: { name: metadata.name }, target })
+    kubectl(['create', `--raw=/api/v1/namespaces/${namespace}/pods/${metadata.name}/binding`, '--filename=-'], binding)
+  }
+  return { pods: get('pods'), secrets: get('secrets'), services: get('services') }
+}

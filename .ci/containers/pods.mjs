@@ -1,0 +1,137 @@
+import { randomUUID } from 'node:crypto'
+import { chmodSync, chownSync, mkdirSync, statSync, writeFileSync } from 'node:fs'
+import { isIPv6 } from 'node:net'
+import { join } from 'node:path'
+import { addressOf, podman } from './engine.mjs'
+
+const NETWORKS = {
+  IPv4: { subnet: '10.90.0.0/24', option: '--ip', gateway: '10.90.0.250' },
+  IPv6: { subnet: 'fd00:90::/64', option: '--ip6', gateway: 'fd00:90::fff0' },
+}
+
+const urlOf = (address, port) => `http://${isIPv6(address) ? `[${address}]` : address}:${port}`
+
+/** A deployment that runs the pods of an installed chart with podman, in place of a kubelet. `play.mjs` describes the members. */
+export class Pods {
+  #installed
+  #network
+  #addresses = new Map()
+
+  /** @param installed the result of `installChart` */
+  constructor(installed, ipFamily) {
+    this.#installed = installed
+    this.#network = NETWORKS[ipFamily]
+    const names = installed.pods.map(({ metadata }) => metadata.name)
+    this.gateway = names.find((name) => name.includes('gateway'))
+    this.nodes = names.filter((name) => name !== this.gateway).sort()
+    this.url = urlOf(this.#network.gateway, 8080)
+    podman('network', 'create', `--subnet=${this.#network.subnet}`, 'pods')
+  }
+
+  containerOf(name) {
+    return name
+  }
+
+  volumeOf(name) {
+    return `data-${name}`
+  }
+
+  start(names) {
+    for (const name of names) {
+      const pod = this.#pod(name)
+      const [container] = pod.spec.containers
+      const env = this.#variables(pod)
+      podman(
+        'run',
+        '--detach',
+        `--name=${name}`,
+        `--hostname=${name}`,
+        '--network=pods',
+        // A kubelet ignores the image's HEALTHCHECK.
+        '--no-healthcheck',
+        ...(name === this.gateway ? [`${this.#network.option}=${this.#network.gateway}`] : this.#aliases(pod)),
+        ...securityOptions({ ...pod.spec.securityContext, ...container.securityContext }),
+        ...container.volumeMounts.map((mount) => this.#mount(pod, mount)),
+        ...Object.entries(env).map(([key, value]) => `--env=${key}=${value}`),
+        ...(container.command === undefined ? [] : [`--entrypoint=${JSON.stringify(container.command)}`]),
+        container.image,
+        ...container.args,
+      )
+      this.#addresses.set(name, addressOf(name))
+    }
+  }
+
+  /** Whether all probes of the pod pass. */
+  async isReady(name) {
+    const [{ ports, startupProbe, livenessProbe, readinessProbe }] = this.#pod(name).spec.containers
+    for (const { httpGet, timeoutSeconds } of [startupProbe, livenessProbe, readinessProbe].filter(Boolean)) {
+      const { containerPort } = ports.find((port) => port.name === httpGet.port)
+      const url = urlOf(this.#addresses.get(name), containerPort) + httpGet.path
+      const response = await fetch(url, { signal: AbortSignal.timeout(timeoutSeconds * 1_000) }).catch(() => undefined)
+      await response?.body?.cancel()
+      if (response?.ok !== true) return false
+    }
+    return true
+  }
+
+  stop(name) {
+    const { containers, terminationGracePeriodSeconds } = this.#pod(name).spec
+    podman('exec', name, ...containers[0].lifecycle.preStop.exec.command)
+    podman('stop', `--time=${terminationGracePeriodSeconds}`, name)
+  }
+
+  #pod(name) {
+    return this.#installed.pods.find(({ metadata }) => metadata.name === name)
+  }
+
+  #secret(name) {
+    const { data } = this.#installed.secrets.find(({ metadata }) => metadata.name === name)
+    return Object.fromEntries(Object.entries(data).map(([key, value]) => [key, atob(value)]))
+  }
+
+  /** A pod that is not ready has a name only if its headless service publishes it. */
+  #aliases({ metadata, spec }) {
+    const service = this.#installed.services.find((one) => one.metadata.name === spec.subdomain).spec
+    const isSelected = Object.entries(service.selector).every(([key, value]) => metadata.labels[key] === value)
+    if (service.clusterIP !== 'None' || !service.publishNotReadyAddresses || !isSelected) return []
+    return [`--network-alias=${spec.hostname}.${spec.subdomain}.${metadata.namespace}.svc.cluster.local`]
+  }
+
+  #variables({ metadata, spec }) {
+    const env = {}
+    for (const { name, value, valueFrom: { secretKeyRef, fieldRef } = {} } of spec.containers[0].env)
+      if (secretKeyRef !== undefined) env[name] = this.#secret(secretKeyRef.name)[secretKeyRef.key]
+      else if (fieldRef?.fieldPath === 'metadata.name') env[name] = metadata.name
+      else if (fieldRef !== undefined) env[name] = metadata.labels[/\['(.+)'\]/.exec(fieldRef.fieldPath)[1]] ?? ''
+      else env[name] = value.replaceAll(/\$\((\w+)\)/g, (reference, key) => env[key] ?? reference)
+    return env
+  }
+
+  /** As in Kubernetes, a volume belongs to root and to the pod's `fsGroup`. A new disk has a folder that only root can read. */
+  #mount({ spec }, { name, mountPath, readOnly }) {
+    const { secret, persistentVolumeClaim } = spec.volumes.find((volume) => volume.name === name)
+    const volume = secret?.secretName ?? persistentVolumeClaim?.claimName ?? randomUUID()
+    if (!podman('volume', 'ls', '--quiet').split('\n').includes(volume)) podman('volume', 'create', volume)
+    const folder = podman('volume', 'inspect', '--format={{.Mountpoint}}', volume)
+    const { fsGroup } = spec.securityContext
+    if (statSync(folder).gid !== fsGroup) {
+      chownSync(folder, 0, fsGroup)
+      chmodSync(folder, 0o2775)
+      if (persistentVolumeClaim !== undefined) mkdirSync(join(folder, 'lost+found'), { mode: 0o700 })
+      if (secret !== undefined)
+        for (const [file, text] of Object.entries(this.#secret(volume)))
+          writeFileSync(join(folder, file), text, { mode: secret.defaultMode })
+    }
+    // By its path, so that podman does not change the owner.
+    return `--volume=${folder}:${mountPath}:${readOnly ? 'ro' : 'rw'}`
+  }
+}
+
+/** podman's own seccomp profile stands for `RuntimeDefault`. */
+const securityOptions = (context) => [
+  `--user=${context.runAsUser}:${context.runAsGroup}`,
+  `--group-add=${context.fsGroup}`,
+  ...context.capabilities.drop.map((name) => `--cap-drop=${name}`),
+  ...(context.allowPrivilegeEscalation ? [] : ['--security-opt=no-new-privileges']),
+  ...(context.readOnlyRootFilesystem ? ['--read-only', '--read-only-tmpfs=false'] : []),
+]
