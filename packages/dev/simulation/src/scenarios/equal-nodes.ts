@@ -2,6 +2,7 @@ import { effectiveReplicas } from '@dbcluster/metadata'
 import type { Scenario, Stage } from '../scenario.js'
 import type { SimNode } from '../sim-node.js'
 import { equalNodes, Volumes } from '../volumes.js'
+import type { World } from '../world.js'
 import { createAll } from './create-all.js'
 
 const FIRST_START = {
@@ -123,23 +124,28 @@ export const emptiedInTurn: Scenario = {
     for (const node of volumes.current) node.crash(1)
     for (const node of volumes.current) world.schedule.after(random.between(0, 5_000), () => node.start())
     volumes.awaitReady(volumes.current, READY_WITHIN_MS)
-    if (random.chance(0.5)) faults.rage(40_000, 3_000, { crash: 1, crashInside: 1, pause: 1, oneWay: 1, storm: 1 })
+    const isStormy = random.chance(0.5)
+    if (isStormy) faults.rage(40_000, 3_000, { crash: 1, crashInside: 1, pause: 1, oneWay: 1, storm: 1 })
     for (const old of random.shuffle(volumes.current)) {
       if (random.chance(0.3)) {
         old.crash(1)
         world.schedule.after(random.between(0, 4_000), () => old.start())
       } else volumes.empty(old, { pauseMs: random.between(0, 4_000) })
       volumes.awaitReady(volumes.current, READY_WITHIN_MS)
-      for (const name of NAMES) {
-        const { voters = [] } = world.fabric.record(world.clusterIdOf(name) ?? '') ?? {}
-        const placed = volumes.current.map(({ core }) => core?.table.database(name)).flatMap((one) => one ?? [])
-        const isKept = (raftId: string): boolean => volumes.current.some(({ peerId }) => raftId.startsWith(peerId))
-        const isWhole = placed.some(
-          (record) => effectiveReplicas(record).filter(({ raftId }) => isKept(raftId)).length >= 3,
-        )
-        if (!isWhole)
-          monitor.fail('I4 ready', `all nodes are ready, and ${name} has the voters ${voters.map(({ id }) => id)}`)
-      }
+      const lacking = (): readonly string[] => NAMES.filter((name) => !isWhole(world, volumes, name))
+      // A node that stalls counts as dead, and its repair can begin at any time. Only `dbcluster status` shows that.
+      if (isStormy) world.runUntil(() => lacking().length === 0, READY_WITHIN_MS)
+      if (lacking().length > 0) monitor.fail('I4 ready', `all nodes are ready, and ${lacking()} lack a replica`)
     }
   },
+}
+
+/** Whether three voters of a database are on volumes that are in use. */
+const isWhole = (world: World, volumes: Volumes, name: string): boolean => {
+  const kept = volumes.current.filter((node) => {
+    const record = node.core?.table.database(name)
+    return record !== undefined && effectiveReplicas(record).some(({ peerId }) => peerId === node.peerId)
+  })
+  const { voters = [] } = world.fabric.record(world.clusterIdOf(name) ?? '') ?? {}
+  return kept.length >= 3 && voters.length >= 3
 }
