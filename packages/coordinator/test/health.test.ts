@@ -99,11 +99,19 @@ describe('a zone', () => {
   })
 
   test.each([
-    ['has a node that answers', 'xyzzz'],
+    ['is that of the observer', 'zyzzz'],
     ['has one node', 'xxxyz'],
     ['has no name', 'xxy--'],
   ])('that %s gets no grace', (_, zones) => {
     expect(forRepairs(withoutTwo(zones), 'NodeE')).toBe('dead')
+  })
+
+  test('with a node that answers gets two checks, in case that node is only missed later', () => {
+    const cluster = withoutTwo('xyzzz')
+    cluster.pass(CHECK_MS)
+    expect(forRepairs(cluster, 'NodeE')).toBe('away')
+    cluster.pass(CHECK_MS)
+    expect(forRepairs(cluster, 'NodeE')).toBe('dead')
   })
 
   test('that returns node by node keeps the grace of the others, and the next failure of one node gets none', () => {
@@ -116,6 +124,7 @@ describe('a zone', () => {
     expect(forRepairs(cluster, 'NodeE')).toBe('away')
     answers('NodeE')
     misses(cluster, 'NodeA', 'NodeE')
+    cluster.pass(2 * CHECK_MS)
     expect(forRepairs(cluster, 'NodeE')).toBe('dead')
   })
 })

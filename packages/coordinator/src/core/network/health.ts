@@ -3,6 +3,9 @@ import { Part } from '../context.js'
 /** A closed connection counts as this many missed checks, until the member connects again. */
 const DISCONNECTED_CHECKS = 2
 
+/** The members of a zone that fails are not missed at the same moment. Repairs wait this many checks for the others. */
+const ZONE_CHECKS = 2
+
 /**
  * Decides which members are dead. A node "misses" a member that does not answer it, and lists those members in its record. A
  * member is dead when a majority of the roster, including this node, misses it.
@@ -51,12 +54,14 @@ export class Health extends Part {
   }
 
   /**
-   * Whether repairs still wait for this member, because its whole zone fell silent. A zone usually returns with its disks, and
+   * Whether repairs still wait for this member, because its whole zone fell silent or may be about to. A zone usually returns with its disks, and
    * its replicas would crowd the other zones. The wait outlasts the return of other members, because machines start one by one.
    */
   awaitsZone(peerId: string): boolean {
+    if (!this.misses(peerId) || this.#zoneMembers(peerId).length === 0) return false
     const { config, nowMs } = this.context
-    return this.#lostWithZone.has(peerId) && nowMs - (this.#missedFromMs.get(peerId) ?? nowMs) < config.zoneGraceMs
+    const waitMs = this.#lostWithZone.has(peerId) ? config.zoneGraceMs : ZONE_CHECKS * config.healthCheckIntervalMs
+    return !this.context.isDue((this.#missedFromMs.get(peerId) ?? nowMs) + Math.min(waitMs, config.zoneGraceMs))
   }
 
   tick(): void {
@@ -72,12 +77,21 @@ export class Health extends Part {
     this.#lostWithZone = new Set(lost)
   }
 
-  /** The silence of a zone with one member is that of one node. Nodes without a zone have nothing known in common. */
   #isZoneSilent(peerId: string): boolean {
+    const inZone = this.#zoneMembers(peerId)
+    return inZone.length > 0 && inZone.every((member) => this.misses(member))
+  }
+
+  /**
+   * The members of a node's zone, if that zone can be silent as a whole. This node's own cannot, the silence of a zone with one
+   * member is that of one node, and nodes without a zone have nothing known in common.
+   */
+  #zoneMembers(peerId: string): readonly string[] {
+    const { members, self } = this.context
     const zone = this.#zoneOf(peerId)
-    if (zone === undefined) return false
-    const inZone = this.context.members.filter((member) => this.#zoneOf(member.peerId) === zone)
-    return inZone.length > 1 && inZone.every((member) => this.misses(member.peerId))
+    if (zone === undefined || zone === this.#zoneOf(self.peerId)) return []
+    const inZone = members.map((member) => member.peerId).filter((member) => this.#zoneOf(member) === zone)
+    return inZone.length > 1 ? inZone : []
   }
 
   #zoneOf(peerId: string): string | undefined {
