@@ -1,4 +1,4 @@
-import { mkdtempSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import {
@@ -71,9 +71,12 @@ const createNode = (index: number, ports: Readonly<Record<'http' | 'raft', PortR
   return new TestNode({ index, directory, dataDir, configFile, sets })
 }
 
+const probe = (index: number, path: string): Promise<Response> =>
+  fetch(`http://${FOUNDERS[index]?.[2]}:${gatewayPort + 4 + index}/${path}`)
+
 const ready = (index: number): Promise<unknown> =>
   eventually(`node ${index} is ready`, async () => {
-    const response = await fetch(`http://${FOUNDERS[index]?.[2]}:${gatewayPort + 4 + index}/readyz`)
+    const response = await probe(index, 'readyz')
     const reason = await response.text()
     if (!response.ok) throw new Error(reason)
     return true
@@ -86,8 +89,13 @@ const startGateway = async ({ networkKey, publicKey }: Secret): Promise<void> =>
   await gateway.start()
 }
 
-const post = async (endpoint: string, sql: string, args: readonly string[] = []): Promise<unknown> => {
-  const { status, text, body } = await http.post(endpoint, { database: 'shop', sql, args })
+const post = async (
+  endpoint: string,
+  sql: string,
+  args: readonly string[] = [],
+  database = 'shop',
+): Promise<unknown> => {
+  const { status, text, body } = await http.post(endpoint, { database, sql, args })
   if (status !== 200) throw new Error(text)
   return body
 }
@@ -113,6 +121,33 @@ test('equal nodes serve a gateway that knows no peer id, and commands find the s
   const rotated = await command(['keys', 'rotate', 'cluster', 'prepare', '--data-dir', 'a'])
   expect(rotated).toMatchObject({ code: 1, stderr: expect.stringContaining('OLD,NEW') })
 })
+
+test('volumes are emptied in turn, each as soon as the probe passes, and no write is lost', async () => {
+  const operator = (index: number, ...args: string[]) => command([...args, '--data-dir', FOUNDERS[index]?.[0] ?? ''])
+  await eventually('a second database is made', () =>
+    post('exec', 'CREATE TABLE IF NOT EXISTS t AS SELECT 42', [], 'idle'),
+  )
+  await eventually('it sleeps', async () => (await operator(0, 'db', 'hibernate', 'shop_idle')).code === 0)
+  const writer = new SteadyWriter('emptied', (name) => post('exec', 'INSERT INTO t VALUES (?)', [name]))
+  try {
+    for (const node of nodes) {
+      await writer.goesOn()
+      await node.kill('SIGTERM')
+      rmSync(node.dataDir, { recursive: true })
+      await node.start()
+      expect((await probe(node.index, 'livez')).status).toBe(200)
+      await ready(node.index)
+    }
+    await writer.goesOn()
+  } finally {
+    await writer.stop()
+  }
+  const { rows } = (await post('query', 'SELECT name FROM t')) as { readonly rows: readonly string[][] }
+  expect(rows.flat()).toEqual(expect.arrayContaining(writer.acknowledged))
+  expect(await post('query', 'SELECT * FROM t', [], 'idle')).toMatchObject({ rows: [[42]] })
+  const listed = JSON.parse((await operator(2, 'node', 'list', '--json')).stdout) as { nodes: { peer_id: string }[] }
+  expect(listed.nodes.map(({ peer_id }) => peer_id).sort()).toEqual(nodes.map(({ peerId }) => peerId).sort())
+}, 300_000)
 
 test('three rolling restarts exchange the secret, and lose no write and no API key', async () => {
   const second = await makeSecret()
