@@ -3,6 +3,7 @@ import { COPY_FAULTS } from './copy-plants.js'
 import { DAMAGE_FAULTS } from './damage-plants.js'
 import { type RunReport, SCENARIOS, type Simulator } from './run.js'
 import type { Sabotage } from './sabotage.js'
+import { FEWER_FOUNDERS } from './scenarios/equal-nodes.js'
 
 /** A fault of the code, and the run that finds it. */
 export interface Plant {
@@ -268,14 +269,7 @@ export const PLANTS: readonly Plant[] = [
     breaks: 'one network',
     scenario: 'founding-storm',
     seed: 1,
-    sabotage: {
-      events: (node, event) => {
-        const founders = node.core?.config.founders
-        if (event.type === 'started' && founders !== undefined && node.core)
-          Object.assign(node.core.config, { founders: founders.slice(0, Math.floor(founders.length / 2) + 1) })
-        return [event]
-      },
-    },
+    sabotage: FEWER_FOUNDERS,
   },
   ...Object.entries(COPY_FAULTS).map(([name, sabotage]) => ({
     name,

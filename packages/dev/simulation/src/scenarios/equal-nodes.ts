@@ -1,4 +1,5 @@
 import { effectiveReplicas } from '@dbcluster/metadata'
+import type { Sabotage } from '../sabotage.js'
 import type { Scenario, Stage } from '../scenario.js'
 import type { SimNode } from '../sim-node.js'
 import { equalNodes, Volumes } from '../volumes.js'
@@ -101,6 +102,16 @@ export const foundingStorm: Scenario = {
       world.network.heal()
       world.run(1_500)
     }
+  },
+}
+
+/** A planted fault: the nodes wait only for the first majority of their founders. */
+export const FEWER_FOUNDERS: Sabotage = {
+  events: ({ core }, event) => {
+    const founders = core?.config.founders ?? []
+    if (event.type === 'started' && core !== undefined)
+      Object.assign(core.config, { founders: founders.slice(0, Math.floor(founders.length / 2) + 1) })
+    return [event]
   },
 }
 
