@@ -85,6 +85,12 @@ const NODE_CASES: readonly Case[] = [
     '1:23 WRONG_VALUE alerts.webhook_url',
     'found a string, expected a URL',
   ],
+  [
+    'an empty secret',
+    'network: {secret: ""}',
+    '1:19 OUT_OF_RANGE network.secret',
+    'found an empty text, expected a text',
+  ],
   // Types.
   ['a number for a text', 'node:\n  data_dir: 7', '2:13 WRONG_TYPE node.data_dir', 'found 7, expected a text'],
   ['a text for a number', 'database:\n  max_databases: many', '2:18 WRONG_TYPE database.max_databases', '"many"'],

@@ -1,6 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { inspect } from 'node:util'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import { createLogger, type NodeKeysInit, openNodeKeys } from '../src/index.js'
 import { formatSecret, generateSecret, keysOfSecret, publicKeyOf } from '../src/internal.js'
@@ -42,6 +43,24 @@ test.each([
   expect(() => keysOfSecret(text, 'it')).toThrow(expect.objectContaining(refusal))
   expect(() => keysOfSecret(text, 'it')).toThrow(why)
   expect(() => keysOfSecret(text, 'it')).not.toThrow(/horse|changeme|[0-9a-f]{12}/)
+})
+
+test.each([
+  ['quotes', `"${SECRET}"`],
+  ['upper case, a byte order mark and CRLF', `\uFEFF${SECRET.toUpperCase()}\r\n`],
+  ['the name of its variable', `DBCLUSTER_NETWORK__SECRET='${SECRET}'`],
+  [
+    'the keys for gateways',
+    `DBCLUSTER_NETWORK__SECRET=${SECRET}\nDBCLUSTER_GATEWAY__NETWORK_KEY=${generateSecret()}\nDBCLUSTER_GATEWAY__PUBLIC_KEY="${generateSecret()}"\n`,
+  ],
+])('a secret that was saved with %s gives the same keys', (_, text) => {
+  expect(keysOfSecret(text, 'it')).toEqual(keysOfSecret(SECRET, 'it'))
+})
+
+test('a secret that is given as the name of its file is not shown', async () => {
+  const error = await open({ secretFile: join(dataDir, SECRET) }).catch((thrown: Error) => thrown)
+  expect(error).toMatchObject({ code: 'KEY_MISSING', hint: expect.stringContaining('as network.secret') })
+  expect(inspect(error)).not.toContain(SECRET)
 })
 
 test('the first of up to three secrets is used, and no key is stored', async () => {

@@ -47,7 +47,7 @@ export const describeFound = (value: unknown, schema: TSchema | undefined): stri
   if (value === undefined || value === null) return 'nothing'
   if (Array.isArray(value)) return value.length === 0 ? 'an empty list' : 'a list'
   if (isMapping(value)) return 'a section'
-  if (schema?.writeOnly === true) return `a ${typeof value}`
+  if (schema?.writeOnly === true) return value === '' ? 'an empty text' : `a ${typeof value}`
   const shown = JSON.stringify(value) ?? String(value)
   return shown.length > FOUND_MAX_CHARS ? `${shown.slice(0, FOUND_MAX_CHARS)}…` : shown
 }

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto'
+import { existsSync } from 'node:fs'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
 import { deriveKey } from './derive-key.js'
 import type { NetworkKeys } from './keys.js'
@@ -9,6 +10,9 @@ const SECRETS_MAX = 3
 /** 64 random digits have fewer different ones, or repeat a run of 12, less than once in a billion times. */
 const DIFFERENT_DIGITS_MIN = 10
 const REPEATED_RUN = /(.{12}).*\1/
+
+/** What surrounds a secret in the output of `dbcluster keys secret`, or in an .env file. `docker run --env-file` keeps quotes. */
+const WRAPPING = /DBCLUSTER_GATEWAY__\w+=\S*|DBCLUSTER_NETWORK__SECRET=|["']/g
 
 const HINT = '`dbcluster keys secret` makes a good one; with --data-dir, it prints the secret of an existing network'
 
@@ -37,6 +41,11 @@ export const readSecretKeys = async (
 ): Promise<NetworkKeys | undefined> => {
   if (secret !== undefined) return keysOfSecret(secret, 'network.secret')
   if (secretFile === undefined) return undefined
+  // Errors about a file show its path.
+  if (/[0-9a-f]{64}[^/]*$/i.test(secretFile) && !existsSync(secretFile))
+    throw new DbClusterError('KEY_MISSING', 'network.secret_file names no file, and looks like a secret', {
+      hint: 'give the secret as network.secret, or the path of its file as network.secret_file',
+    })
   const text = await readSecretFile(secretFile, logger)
   if (text !== undefined) return keysOfSecret(text, secretFile)
   throw new DbClusterError('KEY_MISSING', `there is no file ${secretFile}, which network.secret_file names`, {
@@ -51,7 +60,10 @@ export const readSecretKeys = async (
  * @throws DbClusterError `KEY_INVALID`
  */
 export const keysOfSecret = (text: string, source: string): NetworkKeys => {
-  const secrets = text.split(/[\s,]+/).filter((secret) => secret !== '')
+  const secrets = text
+    .replaceAll(WRAPPING, ' ')
+    .split(/[\s,]+/)
+    .filter((secret) => secret !== '')
   const nameOf = (at: number): string => (secrets.length === 1 ? source : `secret ${at + 1} of ${source}`)
   const [own, ...accepted] = secrets.slice(0, SECRETS_MAX).map((secret, at) => toKeys(secret, nameOf(at)))
   if (own === undefined || secrets.length > SECRETS_MAX) {
