@@ -69,6 +69,18 @@ export const MAJORITY_LOST: Condition = {
   ended: () => 'A majority of the nodes is connected again.',
 }
 
+/** What to do about the missing holders of unavailable databases. An emptied node runs under the name of the holder that it has replaced. */
+const stepToMajority = ({ members, names }: Situation, holders: readonly string[]): string => {
+  const startable = holders.filter((holder) => members.some(({ peerId }) => peerId === holder))
+  if (startable.length === 0 && holders.length > 0)
+    return `The missing replicas were on ${listed(holders.map(names.label))}, which the network has removed. If that data is lost, run \`dbcluster db recover\`, or restore a backup where no replica is left.`
+  const first =
+    startable.length > 0
+      ? `Start ${listed(startable.map(names.label))}`
+      : 'Run `dbcluster db list --unhealthy`, and read the logs of their nodes'
+  return `${first}. Use \`dbcluster db recover\` only if the data of the missing replicas is lost.`
+}
+
 const DATABASES_UNAVAILABLE: Condition = {
   name: 'DbclusterDatabasesUnavailable',
   severity: 'critical',
@@ -77,26 +89,17 @@ const DATABASES_UNAVAILABLE: Condition = {
   webhookAfterMs: OUTAGE_AFTER_MS,
   appStep: 'Tell the operator of the network. Writes work again when a majority of the replicas is back.',
   find: (situation) => {
-    const { names } = situation
     const found = apartFromDamage(situation).filter(({ health }) => health === 'unavailable')
     if (found.length === 0) return []
-    const nodes = [...new Set(found.flatMap(({ downOn }) => downOn))].map(names.label)
+    const holders = [...new Set(found.flatMap(({ downOn }) => downOn))]
     const all = namesIn(found)
     const lost = counted(
       all.length,
       'database has lost the majority of its',
       'databases have lost the majority of their',
     )
-    const first =
-      nodes.length > 0
-        ? `Start ${listed(nodes)}`
-        : 'Run `dbcluster db list --unhealthy`, and read the logs of their nodes'
     return [
-      {
-        databases: all,
-        summary: `${lost} replicas: ${listed(all)}.`,
-        nextStep: `${first}. Use \`dbcluster db recover\` only if the data of the missing replicas is lost.`,
-      },
+      { databases: all, summary: `${lost} replicas: ${listed(all)}.`, nextStep: stepToMajority(situation, holders) },
     ]
   },
   ended: () => 'All databases have a majority of their replicas again.',

@@ -211,6 +211,16 @@ describe('problems', () => {
     await expect(asOther).rejects.toMatchObject({ code: 'FORBIDDEN' })
   })
 
+  test('nobody is asked to start a node that has been replaced', async () => {
+    start(database('x_one', { d: 'stopped' }, 1))
+    const advice =
+      'The missing replicas were on d, which the network has removed. If that data is lost, run `dbcluster db recover`, or restore a backup where no replica is left.'
+    expect((await network.overview('a')).problems).toMatchObject([{ next_step: advice }])
+    network.change(database('x_two', { c: 'stopped' }, 1))
+    network.kill('c')
+    expect((await network.overview('a')).problems[0]?.next_step).toMatch(/^Start db-c\. /)
+  })
+
   test('a node without a majority, and one that is not admitted, say so', async () => {
     start(database('x_one', AWAKE))
     network.cuts.add('ab').add('ac')
