@@ -275,8 +275,14 @@ tests:
   - name: databases stay in one zone for longer than the balancer should need
     interval: 1m
     input_series:
-      - { series: 'dbcluster_node_databases_in_one_zone{job="dbcluster", instance="db1"}', values: "500-10x49 2x20 0x10" }
-      - { series: 'dbcluster_node_databases_in_one_zone{job="dbcluster", instance="db2"}', values: "500-10x49 2x20 0x10" }
+      - {
+          series: 'dbcluster_node_databases_in_one_zone{job="dbcluster", instance="db1"}',
+          values: "500-10x49 2x20 0x10",
+        }
+      - {
+          series: 'dbcluster_node_databases_in_one_zone{job="dbcluster", instance="db2"}',
+          values: "500-10x49 2x20 0x10",
+        }
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 55m

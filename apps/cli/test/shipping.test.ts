@@ -38,6 +38,6 @@ test('systemd, compose and the chart give a node the same three minutes to stop'
 test('the image has the settings that init chooses, and room for thousands of databases', () => {
   const lines = [...read('apps/node/Dockerfile').matchAll(/^ +'(\w+: \{.*\})'/gm)].map(([, line]) => line)
   const text = lines.join('\n')
-  for (const { path, value } of NETWORK_SETTINGS) expect(parse(text)).toHaveProperty([...path], value)
+  for (const { path, value } of NETWORK_SETTINGS) expect(parse(text)).toHaveProperty(path.map(String), value)
   expect(loadNodeConfig({ text, directory: '/' }).config.database.maxDatabases).toBe(10_000)
 })
