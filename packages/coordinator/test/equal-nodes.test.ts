@@ -153,6 +153,20 @@ describe('an empty node', () => {
     expect(membersOf(cluster.node('NodeA'))).toEqual(['NodeA', 'NodeB', 'NodeD'])
   })
 
+  test('informs a removed member that returns when all its peers have been replaced too', () => {
+    const cluster = founded()
+    const disk = diskOf(cluster.node('NodeC'))
+    for (const [index, name] of FOUNDERS.entries()) {
+      cluster.drop(`Node${'ABC'[index]}`)
+      start(cluster, `Node${'DEF'[index]}`, name)
+      cluster.pass(REPLACED_MS)
+    }
+    const returned = start(cluster, 'NodeC', 'three', { memory: disk })
+    cluster.pass(2_000)
+    expect(membersOf(returned)).toEqual(['NodeD', 'NodeE', 'NodeF'])
+    expect(waitOf(returned).reason).toMatch(/has the name of this node, and is up/)
+  })
+
   test('waits for an operator if a majority is emptied, and its log names the command', () => {
     const cluster = founded()
     for (const peerId of ['NodeA', 'NodeB']) cluster.drop(peerId)

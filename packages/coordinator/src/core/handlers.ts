@@ -138,6 +138,7 @@ const onConnected: EventHandler<'peerConnected'> = ({ context, health, membershi
   context.connected.add(peerId)
   health.onChecked(peerId, true)
   if (!context.admitted) membership.askToJoin(peerId)
+  else membership.informIfRemoved(peerId)
   // Applications and gateways connect, too.
   if (!context.isMember(peerId)) return
   sync.greet(peerId)

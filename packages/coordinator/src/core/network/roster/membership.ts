@@ -122,6 +122,14 @@ export class Membership extends Part {
     this.context.send(peerId, { type: 'NODE_JOIN_REQUEST', member: self, ...(replaces && { replaces }) })
   }
 
+  /** A removed node greets only the members that it remembers. If none of them remains, it would wait for them for good. */
+  informIfRemoved(peerId: string): void {
+    const { roster, table } = this.context
+    if (roster === undefined || this.context.isMember(peerId) || table.node(peerId) === undefined) return
+    this.#components.levels.announce(peerId)
+    this.context.send(peerId, { type: 'NODE_ROSTER', roster })
+  }
+
   onJoinRequest(from: string, message: NodeMessageOf<'NODE_JOIN_REQUEST'>): void {
     const { roster } = this.context
     if (roster === undefined || message.member.peerId !== from) return
