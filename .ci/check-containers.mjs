@@ -7,13 +7,14 @@
  * Needs root on Linux, and the programs of {@link TOOLS}. The first run installs a Debian below node_modules/.cache.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { isIPv4 } from 'node:net'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { attempt, createReport, ROOT, run, withTempDir } from './check-report.mjs'
 import { checkManifests, installChart, lintFaults } from './containers/chart.mjs'
 import { Compose, makeSecrets } from './containers/compose.mjs'
 import { startControlPlane } from './containers/control-plane.mjs'
-import { allContainers, logOf, removeAll, startEngine, withControlGroups } from './containers/engine.mjs'
+import { addressOf, allContainers, logOf, removeAll, startEngine, withControlGroups } from './containers/engine.mjs'
 import { buildImage, buildReleaseImage, copyRelease, imageFaults, importBase, makeDebian } from './containers/image.mjs'
 import { Play } from './containers/play.mjs'
 import { Pods } from './containers/pods.mjs'
@@ -101,6 +102,7 @@ const PARTS = {
   async ipv6(context) {
     const play = context.playWith(await podsOf(context, 'IPv6', []))
     await play.begin()
+    await context.step('the nodes have no IPv4 address', () => play.founders.map(addressOf).filter(isIPv4))
     await play.inspect({ zones: 0 })
     await play.coldStart()
     await play.eachVolumeEmptied(play.founders.slice(0, 1))

@@ -31,7 +31,7 @@ export class Compose {
   }
 
   start(names) {
-    this.compose('up', '--detach', '--no-build', '--no-deps', ...names)
+    this.compose('up', '--detach', '--no-deps', ...names)
   }
 
   volumeOf(name) {

@@ -49,7 +49,7 @@ export class Play {
   survives(name, act, members = this.founders) {
     return this.#step(name, async () => {
       const faults = (await act()) ?? []
-      return [...faults, ...(await this.#lostWrites()), ...this.#memberFaults(members)]
+      return [...faults, ...(await this.#lostWrites()), ...this.#memberFaults(members), ...this.#crashes(members)]
     })
   }
 
@@ -185,6 +185,12 @@ export class Play {
   #memberFaults(expected) {
     const names = this.#members().map(({ name }) => name)
     return String(names.sort()) === String(expected) ? [] : [`the members are ${names.join(', ')}`]
+  }
+
+  /** Compose starts a container again after a crash, which would hide the crash. */
+  #crashes(names) {
+    const restarts = (name) => podman('inspect', '--format={{.RestartCount}}', this.deployment.containerOf(name))
+    return [...names, this.deployment.gateway].flatMap((name) => (restarts(name) === '0' ? [] : `${name} has crashed`))
   }
 
   async #lostWrites() {
