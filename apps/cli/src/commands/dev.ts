@@ -145,7 +145,8 @@ const runDev = async (options: DevOptions, environment: Environment, nodeProgram
     if (!isQuiet) await introduce(running, { directory, isTemporary })
     if (options.demo) await runDemo(running, { say, signal: stopping.signal })
     if (!hasCommand) return
-    const env = { ...process.env, ...variablesOf(running.url, running.api_key) }
+    // Commands prefer a data directory to DBCLUSTER_URL, and an inherited one belongs to another network.
+    const env = { ...process.env, DBCLUSTER_NODE__DATA_DIR: undefined, ...variablesOf(running.url, running.api_key) }
     const exited = runCommand(options.command, env, keeper)
     stopListening()
     await end(await exited)

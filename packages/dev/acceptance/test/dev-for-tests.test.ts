@@ -30,7 +30,11 @@ afterEach(async () => {
 
 /** Runs Node.js in a shell that names a production network. */
 const node = (...args: readonly string[]) => {
-  const production = { DBCLUSTER_URL: 'not the address of a cluster', DBCLUSTER_API_KEY: 'dbc_of_production' }
+  const production = {
+    DBCLUSTER_URL: 'not the address of a cluster',
+    DBCLUSTER_API_KEY: 'dbc_of_production',
+    DBCLUSTER_NODE__DATA_DIR: join(home, 'production'),
+  }
   const child = spawn(process.execPath, args, {
     cwd: home,
     env: { ...process.env, ...production, TMPDIR: join(home, 'tmp') },
@@ -79,7 +83,7 @@ test('tests under dev share its node, get copies of their template, and leave no
       assert.deepEqual(await cluster.client.databases.list(), [cluster.env.DBCLUSTER_TEST_TEMPLATE])
     })`,
   )
-  const line = `"${process.execPath}" ${tests} && exit 7`
+  const line = `"${process.execPath}" ${tests} && "${process.execPath}" ${CLI} db list && exit 7`
   const { code, output } = await node(CLI, 'dev', '--api-key', 'dbc_test_secret', '--', 'sh', '-c', line).ended
   expect(output).toMatch(/pass 4\n. fail 0/)
   expect(code).toBe(7)
