@@ -64,6 +64,18 @@ describe('a node that waits to be admitted', () => {
     expect(newcomer.core.admitted).toBe(true)
   })
 
+  test('does not take its own earlier store for a member that is down', () => {
+    const cluster = LocalCluster.of(['NodeA', 'NodeB', 'NodeC'])
+    const roster = rosterOf(['NodeA', 'NodeB', 'NodeC'])
+    const members = roster.members.map((one) =>
+      one.peerId === 'NodeC' ? { ...one, incarnation: 'f'.repeat(16) } : one,
+    )
+    cluster.drop('NodeC')
+    cluster.hold = () => true
+    const setBack = cluster.add('NodeC', { ...EMPTY_MEMORY, roster: { ...roster, members } })
+    expect(setBack.core.parts.membership.wait.reason).toBe('the members have not agreed yet')
+  })
+
   const full = Array.from({ length: LIMITS.rosterMembers }, (_, index) => `Node${index}`)
   test.each([
     [undefined, [], 'no node of the network is connected'],

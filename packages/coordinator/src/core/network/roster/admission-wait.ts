@@ -10,6 +10,7 @@ export const admissionWait = (
   roster: Roster | undefined,
   connected: readonly string[],
   labelOf: (peerId: string) => string = String,
+  self?: string,
 ): { readonly reason: string; readonly advice: string } => {
   if (roster === undefined && connected.length === 0)
     return {
@@ -36,8 +37,10 @@ export const admissionWait = (
       reason: `the network has ${members.length} members, which is the maximum`,
       advice: 'remove a node that will not come back with `dbcluster node forget`',
     }
+  // The roster may list this node with an earlier store. The members remove that entry by themselves.
+  const isUp = (peerId: string): boolean => peerId === self || connected.includes(peerId)
   return (
-    riskOfAdmission(roster, (peerId) => connected.includes(peerId), labelOf) ?? {
+    riskOfAdmission(roster, isUp, labelOf) ?? {
       reason: 'the members have not agreed yet',
       advice:
         'wait some seconds, or minutes with very many databases; if this stays, look for warnings in the logs of the members',

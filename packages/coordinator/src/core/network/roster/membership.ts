@@ -53,7 +53,7 @@ export class Membership extends Part {
     const { roster, connected, self } = this.context
     const namesake = namesakeOf(this.context, self.peerId)
     const own = namesake && nameWait(this.context, namesake, this.#mayReplace)
-    return this.#components.founding.wait ?? own ?? admissionWait(roster, [...connected], this.#labelOf)
+    return this.#components.founding.wait ?? own ?? admissionWait(roster, [...connected], this.#labelOf, self.peerId)
   }
 
   /** Why this member admits no further node now. */
