@@ -84,6 +84,7 @@ describe.each([
     await until(() => socket.closed)
     expect(received()).toHaveLength(nonce.length)
     expect(node.logger.lines.map(({ message }) => message)).toContain('Network key mismatch suspected')
+    expect(JSON.stringify(node.logger.lines)).toContain('the same network.secret')
   })
 })
 

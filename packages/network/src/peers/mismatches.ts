@@ -10,7 +10,7 @@ const REPORTED_MAX = 256
 const WARNINGS: Readonly<Record<MismatchCause, readonly [message: string, hint: string]>> = {
   key: [
     'Network key mismatch suspected',
-    'compare the swarm-key files of both machines; every member needs the same one',
+    'both machines need the same network.secret, or the same network key; `dbcluster keys show` prints its fingerprint',
   ],
   version: [
     'A peer runs an incompatible version',
