@@ -40,8 +40,8 @@ export const endRqliteds = async (dataDir: string, graceMs = RQLITED_GRACE_MS): 
         | { process?: RqlitedIdentity | null }
         | undefined
       if (record === undefined) return 0
-      // A static import would make each command load all that `doctor` uses of this package.
-      const host = (await import('@dbcluster/rqlite')).createNodeProcessHost()
+      // A static import would make each command load all that `doctor` uses of the package rqlite.
+      const host = (await import('./process-host.js')).createNodeProcessHost()
       const data = join(directory, 'rqlite')
       // A record without a process was written just before a start. Then only the argument identifies the process.
       const known = record.process == null ? undefined : await host.find(record.process, data)
