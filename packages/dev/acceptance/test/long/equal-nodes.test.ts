@@ -101,7 +101,7 @@ const post = async (
 }
 
 beforeAll(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'dbcluster-equal-'))
+  directory = mkdtempSync(join(tmpdir(), 'dbcluster-test-'))
   reaper = startReaper(directory)
   const ranges = await findPortRanges(7, 8)
   const range = (at: number): PortRange => ranges[at] as PortRange

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process'
+import { basename } from 'node:path'
 import { REAPER_PROGRAM } from '../repository.js'
 
 /** Stands by until this process ends, in whatever way. */
@@ -11,8 +12,10 @@ export interface Reaper {
  * Makes sure that nothing which names `directory` in its command line outlives this process, nor the directory itself:
  * a process of its own watches a pipe that the system closes when we end, by SIGKILL too.
  * It copies the directory's logs to the folder DBCLUSTER_TEST_LOGS, if that is set.
+ * @throws Error if the directory's name does not begin with `dbcluster-test-`. The reaper would refuse it, and nobody would notice
  */
 export const startReaper = (directory: string): Reaper => {
+  if (!basename(directory).startsWith('dbcluster-test-')) throw new Error(`no reaper cleans ${directory} up`)
   const child = spawn(process.execPath, [REAPER_PROGRAM, directory, process.env.DBCLUSTER_TEST_LOGS ?? ''], {
     env: {},
     stdio: ['pipe', 'ignore', 'ignore'],
