@@ -214,7 +214,11 @@ describe('connections', () => {
     ['a member key of 31 bytes', { memberKeys: [MEMBER_KEY, new Uint8Array(31)] }, 'KEY_INVALID'],
     ['a broken identity', { privateKey: new Uint8Array(3) }, 'KEY_INVALID'],
     ['a listening address that is none', { listenAddresses: ['127.0.0.1:4001'] }, 'CONFIG_INVALID'],
-    ['a bootstrap peer without an id', { bootstrapPeers: ['/ip4/127.0.0.1/tcp/4001'] }, 'CONFIG_INVALID'],
+    [
+      'a client without a public key, whose bootstrap peer has no id,',
+      { mode: 'client' as const, bootstrapPeers: ['/ip4/127.0.0.1/tcp/4001'] },
+      'CONFIG_INVALID',
+    ],
     ['maxConnections 0', { maxConnections: 0 }, 'CONFIG_INVALID'],
   ])('%s is refused', (_name, fault, code) => {
     const keys = { networkKey: NETWORK_KEY, memberKeys: [MEMBER_KEY] }
