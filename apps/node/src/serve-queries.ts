@@ -9,7 +9,7 @@ import {
   STANDING_LEASE_PROTOCOL,
   WATCH_PROTOCOL,
 } from '@dbcluster/protocol'
-import { PAGE_LOG_PROTOCOL } from '@dbcluster/protocol/internal'
+import { PAGE_LOG_PROTOCOL, SLEEPERS_PROTOCOL } from '@dbcluster/protocol/internal'
 import type { QueryService } from '@dbcluster/query'
 import { serveMembers } from './serve-members.js'
 
@@ -23,6 +23,7 @@ export const serveQueries = (network: Network, coordinator: Coordinator, query: 
   network.handle('/dbcluster/read/1', async () => encodeMessage([]), fromMembers)
   network.handleMessages(STANDING_LEASE_PROTOCOL, (incoming) => query.leases.receive(incoming), fromMembers)
   network.handle(PAGE_LOG_PROTOCOL, ({ from, payload }) => query.pageLogHandOver.handle(from, payload), fromMembers)
+  network.handle(SLEEPERS_PROTOCOL, (incoming) => query.sleepers.handle(incoming), fromMembers)
   const requestsMax = LIMITS.waitingRequests
   network.handle(WATCH_PROTOCOL, (incoming) => query.handleClient(incoming), { audience: 'everyone', requestsMax })
   network.handle(DATA_VERSION_PROTOCOL, (incoming) => query.live.handleVersion(incoming), {

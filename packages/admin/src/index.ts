@@ -37,7 +37,7 @@ export {
 } from './keys/keys.js'
 export { resumeKeys } from './keys/restore-keys.js'
 export { isJobOf, type JobListComponents, listJobs, runningJobsOfApp } from './list-jobs.js'
-export { listDatabases, nodesUp } from './lists.js'
+export { listDatabases, nodesUp, selectionFor } from './lists.js'
 export { behind } from './schemas/behind.js'
 export { Stamper } from './schemas/stamper.js'
 export { Stamps } from './schemas/stamps.js'

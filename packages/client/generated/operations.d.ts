@@ -65,6 +65,64 @@ export interface Options {
   }
   readonly createTable: {}
   readonly dropTable: {}
+  readonly queryAll: {
+    /** The beginning of the name. At most 256 characters. */
+    readonly prefix?: string | undefined
+    /** The whole name, with `*` for any characters and `?` for one: `tenant-*`. At most 256 characters. */
+    readonly pattern?: string | undefined
+    /** Names or patterns, of which one must match. Here a pattern leaves out the copies that restores have made under other names, which have the label `restored_from`, unless it matches no other database of their app. At most 32. */
+    readonly match?: ReadonlyArray<string> | undefined
+    /** Names or patterns, of which none may match. At most 32. */
+    readonly exclude?: ReadonlyArray<string> | undefined
+    /** Whether the patterns of `match` select restored copies too. @default false */
+    readonly copies?: boolean | undefined
+    /** A part of the name. At most 256 characters. */
+    readonly search?: string | undefined
+    /** Labels that the database has, with these values. `branch_of` and `restored_from` leave out the copies of an earlier database of that name. */
+    readonly labels?: Readonly<Record<string, string>> | undefined
+    readonly status?: "active" | "hibernating" | "waking" | "unavailable" | undefined
+    /** The page begins after this name: `continue_after` of the page before. @default the first database */
+    readonly after?: string | undefined
+    /** The last name of the range. Set it if `since` has only a part of your positions. @default the last database */
+    readonly until?: string | undefined
+    /** The most databases on the page. The node ends a page earlier after a second or 4 MiB. At most 1000. @default 1000 */
+    readonly limit?: number | undefined
+    /** The position that you have of each database in the range, by name. Unchanged databases are then left out. */
+    readonly since?: Readonly<Record<string, string>> | undefined
+    /** The time limit for one database. At most 600000. @default 30000 */
+    readonly databaseTimeoutMs?: number | undefined
+    /** How fresh the rows of an awake database must be. `none` counts as `weak`. @default 'weak' */
+    readonly consistency?: "none" | "weak" | "linearizable" | "strong" | undefined
+    /** Whether each result has `types` and `reals`. @default false */
+    readonly types?: boolean | undefined
+  }
+  readonly changes: {
+    /** The beginning of the name. At most 256 characters. */
+    readonly prefix?: string | undefined
+    /** The whole name, with `*` for any characters and `?` for one: `tenant-*`. At most 256 characters. */
+    readonly pattern?: string | undefined
+    /** Names or patterns, of which one must match. Here a pattern leaves out the copies that restores have made under other names, which have the label `restored_from`, unless it matches no other database of their app. At most 32. */
+    readonly match?: ReadonlyArray<string> | undefined
+    /** Names or patterns, of which none may match. At most 32. */
+    readonly exclude?: ReadonlyArray<string> | undefined
+    /** Whether the patterns of `match` select restored copies too. @default false */
+    readonly copies?: boolean | undefined
+    /** A part of the name. At most 256 characters. */
+    readonly search?: string | undefined
+    /** Labels that the database has, with these values. `branch_of` and `restored_from` leave out the copies of an earlier database of that name. */
+    readonly labels?: Readonly<Record<string, string>> | undefined
+    readonly status?: "active" | "hibernating" | "waking" | "unavailable" | undefined
+    /** The page begins after this name: `continue_after` of the page before. @default the first database */
+    readonly after?: string | undefined
+    /** The last name of the range. Set it if `since` has only a part of your positions. @default the last database */
+    readonly until?: string | undefined
+    /** The most databases on the page. The node ends a page earlier after a second or 4 MiB. At most 1000. @default 1000 */
+    readonly limit?: number | undefined
+    /** The position that you have of each database in the range, by name. Unchanged databases are then left out. */
+    readonly since?: Readonly<Record<string, string>> | undefined
+    /** The time limit for one database. At most 600000. @default 30000 */
+    readonly databaseTimeoutMs?: number | undefined
+  }
   readonly open: {}
   readonly create: {
     /** The template: a database whose present rows the new one begins with. @default it is empty */

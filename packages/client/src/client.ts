@@ -16,6 +16,8 @@ import type {
   ReplicaMap,
   WhoamiResult,
 } from '../generated/operations.js'
+import { type ChangeFeed, type ChangesOptions, createChangeFeed } from './across/change-feed.js'
+import { type AcrossOptions, type AcrossResult, queryAcross } from './across/query-across.js'
 import { CALL_OPTIONS, Caller, type CallOptions, callOptionsOf } from './caller.js'
 import { checkOptions, type OptionNames } from './check-options.js'
 import { Database } from './database.js'
@@ -27,7 +29,6 @@ import { type ImportResult, SEND_IMPORT_OPTIONS, type SendImportOptions, sendImp
 import { type ClientKeys, type ClientTokens, createKeys, createTokens } from './keys.js'
 import { createList, type DatabaseList, LIST_OPTIONS } from './lists.js'
 import { fieldsFrom, type OptionsOf, optionNames } from './options.js'
-import { type AcrossOptions, type AcrossResult, queryAcross } from './query-across.js'
 import type { Row } from './results.js'
 import { type ClientScrub, createScrub } from './scrub.js'
 import { type CreatedDatabase, type CreateOptions, signUp } from './sign-up.js'
@@ -75,6 +76,11 @@ export interface Client extends AsyncDisposable {
       options?: AcrossOptions,
     ): AsyncIterable<AcrossResult<T>>
     /**
+     * The selected databases that were created, changed, replaced or deleted since their positions. It wakes none, and the nodes store nothing.
+     * @throws DbClusterError `INVALID_VALUE` for a filter or a position; `UPGRADE_REQUIRED` before 0.6.0
+     */
+    changes<T = Row>(filters: ListFilters, options?: ChangesOptions): ChangeFeed<T>
+    /**
      * Makes a database from a SQLite file, SQL text or CSV, in any form: a `Blob`, a stream, bytes. All of it arrives, or nothing.
      * @throws DbClusterError `CONFLICT` when there is a database of this name with tables and `replace` is not set, `FILE_INVALID`, `IMPORT_REFUSED`, `DISK_FULL`
      */
@@ -104,7 +110,6 @@ export interface Client extends AsyncDisposable {
 /** A client over any transport. `createClient` is the usual way to one. */
 export const createClientOver = (transport: Transport, credential?: string): Client => {
   const caller = new Caller(transport, credential)
-  const list = createList<string>(caller, 'list')
   return {
     connect: () => transport.connect(),
     database: async (name, options = {}) => {
@@ -115,8 +120,9 @@ export const createClientOver = (transport: Transport, credential?: string): Cli
       return new Database(database, caller)
     },
     databases: {
-      ...list,
-      query: (filters, statement, options) => queryAcross({ caller, list }, { filters, statement }, options),
+      ...createList<string>(caller, 'list'),
+      query: (filters, statement, options) => queryAcross({ caller, filters, statement }, options),
+      changes: (filters, options) => createChangeFeed(caller, filters, options),
       create: (name, options) => signUp(caller, name, options),
       page: (request, options) => caller.sendAsIs({ ...request, op: 'databases' }, options),
       // A query string cannot have an empty list, and without the list all would be selected.

@@ -65,6 +65,8 @@ export type {
   ScrubStatus,
   SettingsChange,
 } from '../generated/operations.js'
+export type { ChangeFeed, ChangePage, ChangesOptions, DatabaseChange } from './across/change-feed.js'
+export type { AcrossOptions, AcrossResult } from './across/query-across.js'
 export type { CallOptions } from './caller.js'
 export { type Client, createClientOver, type ImportOptions, type OpenOptions } from './client.js'
 export {
@@ -107,7 +109,6 @@ export { type MigrateOptions, type MigrateResult, type Migrations, prepareMigrat
 export type { PreparedMigration } from './migrations/prepare-migration.js'
 export type { MomentOptions } from './moment.js'
 export type { Libp2pTransportInit } from './peer-options.js'
-export type { AcrossOptions, AcrossResult } from './query-across.js'
 export type { BatchOutcome, ExecuteResult, QueryResult, Row, StatementOutcome } from './results.js'
 export type { ClientScrub } from './scrub.js'
 export type { CreatedDatabase, CreateOptions } from './sign-up.js'

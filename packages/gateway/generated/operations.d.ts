@@ -4,7 +4,7 @@ import type { OperationsWith } from '@dbcluster/protocol'
 import type { TObject } from '@sinclair/typebox'
 
 /** The operations whose responses the gateway describes and writes by hand. */
-export type Irregular = "execute" | "query" | "batch" | "transaction" | "interact" | "watch" | "createTable" | "dropTable" | "open" | "readPart"
+export type Irregular = "execute" | "query" | "batch" | "transaction" | "interact" | "watch" | "createTable" | "dropTable" | "queryAll" | "changes" | "open" | "readPart"
 
 /** `input` has the names and the values of the operation, not yet those of HTTP. */
 export declare const DECLARED: {

@@ -36,6 +36,12 @@ export {
   type QuarantinedReplicas,
   QuarantinedReplicasSchema,
 } from './peers/quarantine-question.js'
+export {
+  SLEEPERS_PROTOCOL,
+  SleeperRequestSchema,
+  type SleeperShare,
+  type SleepQuestions,
+} from './peers/sleeper-requests.js'
 export { BRANCH_POINTS_MAX } from './records/copy-sources.js'
 export { lifeIdOf } from './records/database-life.js'
 export { EMPTY_HASH, lacksMigration, readStamp, type StampRecord } from './records/schema-stamp.js'

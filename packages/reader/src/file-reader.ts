@@ -45,6 +45,7 @@ export class FileReader {
 
   /** @throws ReadFailure `sqlite`, `rows`, `bytes`, `unsupported`, `moved`; the reason of the caller's signal when it is aborted */
   read(job: ReadJob, caller: Caller, times?: Times): Promise<JsonRows> {
+    if (job.file.isReadOnce === true) return this.#pool.read(job, caller.signal, times)
     return this.#turns.run(job.file.path, async () => {
       const rows = this.#readOne(job, times)
       if (typeof rows !== 'string') return rows

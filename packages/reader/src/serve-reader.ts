@@ -32,11 +32,12 @@ const serveReads = (stream: Duplex, watched: Watched): void => {
     const times: Times = []
     try {
       if ('schema' in job) return { type: 'result', result: watched(() => readSchemaCopy(job)), times }
-      const open = files.connect(job.file)
-      const result = watched(() =>
-        'statements' in job
-          ? readTogether(open, job, times)
-          : timed(times, 0, () => open.read(job.statement, job.limits)),
+      const result = files.use(job.file, (open) =>
+        watched(() =>
+          'statements' in job
+            ? readTogether(open, job, times)
+            : timed(times, 0, () => open.read(job.statement, job.limits)),
+        ),
       )
       return { type: 'result', result, times }
     } catch (error) {

@@ -12,6 +12,8 @@ export interface DatabaseFile {
   readonly isFixed?: boolean
   /** No process has ever written the file. SQLite then needs no locks, and leaves no `-shm` file of 32 KiB beside it. @internal */
   readonly isImmutable?: boolean
+  /** It is one of many files that are read once each. A reader process reads it, and closes it again. @internal */
+  readonly isReadOnce?: boolean
 }
 
 /** One statement that only reads, with its arguments. */

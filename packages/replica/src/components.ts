@@ -52,7 +52,10 @@ export interface QueryLimits {
 
 /** The components and settings that all databases of a node share. */
 export interface DatabaseComponents {
-  readonly coordinator: Pick<Coordinator, 'ask' | 'database' | 'record' | 'ownReplica' | 'level'>
+  readonly coordinator: Pick<
+    Coordinator,
+    'ask' | 'database' | 'record' | 'ownReplica' | 'level' | 'certainStop' | 'voteOnSleep'
+  >
   readonly network: QueryNetwork
   readonly replicas: LocalReplicas
   readonly copies: Copies

@@ -14,6 +14,7 @@ import { checkNarrowWrites } from './narrow-writes.js'
 import { programOf } from './program.js'
 import { answerRead, consistencyOf, isReadOperation, type ReadOperation } from './reads/answer-read.js'
 import { type ReadSource, read } from './reads/read.js'
+import { readSince } from './reads/read-since.js'
 import { sizeLimitOf } from './restrictions.js'
 import { writeResult } from './results.js'
 import { Transactions } from './transactions/transactions.js'
@@ -85,7 +86,9 @@ export class Operations {
       (await read({ reader, limits, deadline }, lease, reads)) ?? (fallback && readThroughRqlited(fallback, reads))
     const done = await this.#scheduler.take(callerOf(principal), deadline)
     try {
-      return await answerRead(source, { operation, statements, limits })
+      const answer = (): Promise<unknown> => answerRead(source, { operation, statements, limits })
+      const since = operation.op === 'query' ? operation.since : undefined
+      return await (since === undefined ? answer() : readSince(this.#components, { record, lease, since }, answer))
     } catch (error) {
       throw readFailure(error, deadline)
     } finally {

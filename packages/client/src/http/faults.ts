@@ -18,17 +18,22 @@ export const certainlyNotSent = (error: unknown): boolean => {
   return NOT_SENT.has(cause?.code) && cause?.syscall !== 'read' && cause?.syscall !== 'write'
 }
 
-/** A gateway of an earlier release refuses the filters and pages of lists, live queries and `outcome` as a mistake of the caller. */
+const ADDED_ROUTES: Partial<Record<Operation['op'], string>> = {
+  watch: 'live queries',
+  outcome: 'wasCommitted()',
+  queryAll: 'the feed of changes',
+  changes: 'the feed of changes',
+}
+
+/** A gateway of an earlier release refuses the filters and pages of lists, and the added routes, as a mistake of the caller. */
 export const orTooOld = (operation: Operation, cause: DbClusterError): DbClusterError => {
   const tooOld = (what: string): DbClusterError =>
     new DbClusterError('UPGRADE_REQUIRED', `the server is too old for ${what}`, {
       hint: 'upgrade the nodes and gateways first (docs/upgrading.md)',
       cause,
     })
-  if (operation.op === 'watch' || operation.op === 'outcome')
-    return cause.code === 'ROUTE_NOT_FOUND'
-      ? tooOld(operation.op === 'watch' ? 'live queries' : 'wasCommitted()')
-      : cause
+  const added = ADDED_ROUTES[operation.op]
+  if (added !== undefined) return cause.code === 'ROUTE_NOT_FOUND' ? tooOld(added) : cause
   return (selects(operation) && cause.hint === 'this endpoint takes none') ||
     (hasSelector(operation) && /^unknown query parameter "(?:match|exclude|copies)"/.test(cause.message))
     ? tooOld('these filters and pages of lists')

@@ -56,11 +56,18 @@ const readWrite = (answer: Json): WriteResult => ({
   ...(answer.columns === undefined ? {} : readRows(answer)),
 })
 
+/** One database of a query over many. */
+const readEntry = ({ columns, rows, types, reals, count: _, ...entry }: Json): Json =>
+  columns === undefined
+    ? entry
+    : { ...entry, result: { ...readRows({ columns, rows }), ...(!!types && { types, reals }) } }
+
 const replayedIn = ({ replayed }: Json): Json => (replayed === true ? { replayed } : {})
 
 /** Reads the responses that are not the plain result of their operation. */
 const IRREGULAR: Partial<Record<OperationName, (answer: Json) => unknown>> = {
   query: readRows,
+  queryAll: (answer) => ({ ...answer, results: (answer.results as Json[]).map(readEntry) }),
   execute: (answer) => ({ ...readWrite(answer), ...replayedIn(answer) }),
   batch: ({ results }) => ({ results: (results as Json[]).map((one) => ('error' in one ? one : readWrite(one))) }),
   transaction: (answer) => ({ results: (answer.results as Json[]).map(readWrite), ...replayedIn(answer) }),

@@ -6,11 +6,13 @@ import {
   type NetworkStatus,
   type NodeRecord,
   type Roster,
+  type StopRecord,
 } from '@dbcluster/protocol'
 import type { CoordinatorCore } from '../core/core.js'
 import { type AdmissionWait, admissionWait } from '../core/network/roster/admission-wait.js'
 import type { PlaceCounts } from '../core/places/places.js'
 import type { OwnReplica } from '../core/replica/awake-because.js'
+import { certainStop, type SleepQuestion, voteOnSleep } from '../core/replica/sleep-proofs.js'
 import { DeprecatedMethods } from '../deprecated.js'
 import { isStopping } from './interrupted.js'
 
@@ -47,6 +49,16 @@ export abstract class CoordinatorView extends DeprecatedMethods {
 
   ownReplica(name: string): OwnReplica {
     return this.core?.ownReplica(name) ?? { awakeBecause: undefined, leaderless: false }
+  }
+
+  /** @internal The stop record of the local replica, if it may begin a proof of sleep. */
+  certainStop(name: string): StopRecord | undefined {
+    return certainStop(this.core?.parts.replicas.inspect(name))
+  }
+
+  /** @internal The Raft id of the local replica, if it confirms that another node's replica sleeps with every write. */
+  voteOnSleep(from: string, question: SleepQuestion): string | undefined {
+    return voteOnSleep(this.core?.parts.replicas.inspect(question.name), from, question)
   }
 
   /** This node's places for awake replicas; undefined unless it runs. */

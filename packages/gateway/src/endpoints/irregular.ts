@@ -1,9 +1,9 @@
 import type { OperationsWith, WriteResult } from '@dbcluster/protocol'
-import { type TSchema, Type } from '@sinclair/typebox'
+import { type TProperties, type TSchema, Type } from '@sinclair/typebox'
 import type { Irregular } from '../../generated/operations.js'
 import type { Fields } from '../response/body.js'
 import { EVENTS_TYPE } from '../response/event-stream.js'
-import { queryFields, resultList, writeResultFields } from '../response/results.js'
+import { pageFields, queryFields, resultList, writeResultFields } from '../response/results.js'
 import { BYTES_TYPE, type EndpointInit } from './endpoint.js'
 
 const Value = Type.Unknown({
@@ -56,6 +56,40 @@ const definition = {
   respond: ({ rowsAffected }: WriteResult): Fields => ({ rows_affected: rowsAffected }),
 }
 
+/** The schema of a page of many databases. @param fields what an entry has beside its change */
+const pageOf = (fields: TProperties): TSchema =>
+  Type.Object({
+    results: Type.Array(
+      Type.Object({
+        database: Type.String(),
+        change: Type.Optional(
+          Type.Unsafe({
+            enum: ['created', 'changed', 'replaced', 'deleted'],
+            description: 'deleted also means that it has left the selection. A query has this field only with since',
+          }),
+        ),
+        position: Type.Optional(Type.String({ description: 'for since; keep the last one of each database' })),
+        ...fields,
+        error: Type.Optional(StatementError),
+      }),
+      { description: 'in the order of the names. An entry with nothing but a position is unchanged' },
+    ),
+    count: Type.Integer({ description: 'how many databases the page covers, including the unchanged ones' }),
+    total: Type.Optional(Type.Integer({ description: 'how many are selected; only for a request without after' })),
+    continue_after: Type.Union([Type.String(), Type.Null()], {
+      description: 'after, for the next page; null at the end',
+    }),
+  })
+
+const typedRows = Type.Object({
+  ...rows,
+  count: Type.Integer(),
+  types: Type.Array(Type.Union([Type.String(), Type.Null()]), {
+    description: 'declared types; null for an expression',
+  }),
+  reals: Type.Array(Type.Integer(), { description: 'the whole numbers that are REALs, as row * columns + column' }),
+})
+
 /** The endpoints that do not simply send the operation's result as JSON. Most return SQL values, which must be encoded in the requested format. */
 export const IRREGULAR: { readonly [O in OperationsWith<'http'>]?: EndpointInit<O> } = {
   execute: {
@@ -67,6 +101,8 @@ export const IRREGULAR: { readonly [O in OperationsWith<'http'>]?: EndpointInit<
     output: Type.Object({ ...rows, count: Type.Integer() }),
     respond: queryFields,
   },
+  queryAll: { output: pageOf(Type.Partial(typedRows).properties), respond: pageFields },
+  changes: { output: pageOf({}), respond: pageFields },
   batch: {
     output: Type.Object({ results: Type.Array(Type.Union([WriteOutput, Type.Object({ error: StatementError })])) }),
     respond: ({ results }, format) => ({ results: resultList(results, format) }),

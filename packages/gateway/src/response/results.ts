@@ -1,5 +1,6 @@
 import {
   type JsonRows,
+  type OperationResults,
   RawJson,
   type ResultMeta,
   type RowsResult,
@@ -26,6 +27,20 @@ const jsonRowsFields = ({ columns, count, rows, objects }: JsonRows, format: For
   count,
   columns,
   rows: new RawJson(format === 'tagged' ? tagLongIntegers(rows) : rows),
+})
+
+/** Returns the response fields of a page of many databases. */
+export const pageFields = (page: OperationResults['queryAll'], format: Format): Fields => ({
+  results: page.results.map(({ database, change, position, result, error }) => ({
+    database,
+    change,
+    position,
+    error,
+    ...(result && { ...queryFields(result, format), types: result.types, reals: result.reals }),
+  })),
+  count: page.count,
+  total: page.total,
+  continue_after: page.continue_after,
 })
 
 /** Returns the response fields of a write, including the rows of RETURNING. */

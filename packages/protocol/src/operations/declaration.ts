@@ -1,3 +1,4 @@
+import type { AcrossOperations } from './across.js'
 import type { BackupOperations } from './backups.js'
 import type { DatabaseOperations } from './databases.js'
 import type { FileOperations } from './files.js'
@@ -16,6 +17,7 @@ import type { SqlOperations } from './sql.js'
 export interface Declarations
   extends SqlOperations,
     SchemaOperations,
+    AcrossOperations,
     DatabaseOperations,
     MonitorOperations,
     KeyOperations,

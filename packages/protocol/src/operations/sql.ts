@@ -2,7 +2,7 @@ import type { RowsResult } from '../encoding/json-rows.js'
 import type { ErrorBody } from '../errors.js'
 import type { SqlArgs } from '../values.js'
 import type { Consistency } from './consistency.js'
-import type { Count, Flag, OnDatabase, Peek } from './fields.js'
+import type { Count, Flag, OnDatabase, Peek, ShortText } from './fields.js'
 import type { WatchResult } from './results/watch.js'
 
 /** The operations that run statements. */
@@ -31,6 +31,8 @@ export interface SqlOperations {
       consistency?: Consistency
       /** The rows may come as `JsonRows`, for a caller that passes them on as JSON. @unlisted @form unsent */
       json?: JsonForm
+      /** Between nodes: a position, or an empty text. The rows then come with their position. @level 6 @unlisted @form unsent @option none */
+      since?: ShortText
       peek?: Peek
     }
     /** With `json`, it may be `JsonRows`. `valuesOf` takes both. @irregular */
@@ -156,7 +158,7 @@ export interface Statement {
 
 // A JSON Schema has no bytes and bigints, so `checkSqlValue` checks the arguments later.
 /** @form statement */
-type SentStatement = Omit<Statement, 'args'> & { readonly args?: unknown[] | Record<string, unknown> }
+export type SentStatement = Omit<Statement, 'args'> & { readonly args?: unknown[] | Record<string, unknown> }
 
 /** @http queries @form statements */
 type SentStatements = SentStatement[]

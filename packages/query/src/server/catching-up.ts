@@ -10,7 +10,7 @@ const CHECK_MS = 25
 const WAITING_MAX = 100
 
 /** On a node that is still joining, these would succeed with a part of the names, or none. */
-const LISTS: ReadonlySet<OperationName> = new Set(['list', 'databases', 'behind', 'listKeys'])
+const LISTS: ReadonlySet<OperationName> = new Set(['list', 'databases', 'behind', 'queryAll', 'changes', 'listKeys'])
 
 /**
  * After its start, a node may lack databases and keys: it was away, or it joins with an empty store. Until its metadata has matched that of

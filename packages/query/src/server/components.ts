@@ -5,6 +5,8 @@ import type { AuditLog } from '@dbcluster/protocol'
 import type { RawForms } from '@dbcluster/protocol/internal'
 import type { LocalDatabases, Operations } from '@dbcluster/replica'
 import type { Dialect } from '@dbcluster/sql'
+import type { AcrossPages } from '../across/pages.js'
+import type { Sleepers } from '../across/sleepers.js'
 import type { LiveQueries } from '../live/live-queries.js'
 import type { Router } from '../routing/router.js'
 import type { PageLogs, SyncInit } from '../sync/page-logs.js'
@@ -34,6 +36,8 @@ export interface QueryNode extends NodeComponents {
   readonly jobs: JobRunner
   readonly creations: CreationQueue
   readonly live: LiveQueries
+  readonly across: AcrossPages
+  readonly sleepers: Sleepers
   readonly pageLogs: PageLogs
   readonly stamps: Stamps
   readonly stamper: Stamper

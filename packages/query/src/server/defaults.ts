@@ -20,7 +20,7 @@ type Added =
 
 interface GivenCoordinator
   extends WithOptional<
-    Omit<NodeComponents['coordinator'], 'upgradeWait' | 'hasCaughtUp'>,
+    Omit<NodeComponents['coordinator'], 'upgradeWait' | 'hasCaughtUp' | 'certainStop' | 'voteOnSleep'>,
     'level' | 'requireLevel' | 'countDatabases' | 'records'
   > {}
 
@@ -81,6 +81,8 @@ export const withDefaults = (given: QueryComponents): NodeComponents => ({
     requireLevel: ignore,
     countDatabases: (app) => given.coordinator.databases(`${app}_`).length,
     records: () => [],
+    certainStop: () => undefined,
+    voteOnSleep: () => undefined,
   }),
   reader: completed<NodeComponents['reader']>(given.reader, {
     readNow: () => 'statement',

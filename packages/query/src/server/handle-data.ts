@@ -40,7 +40,8 @@ export interface Handled {
 export const handleData = async (node: QueryNode, context: RequestContext, given: DataOperation): Promise<Handled> => {
   const { principal, deadline } = context
   const known = node.coordinator.database(internalName(principal.app, given.database))
-  const short = given.op === 'query' && known !== undefined ? readHere(node, context, given, known) : undefined
+  const isPlainQuery = given.op === 'query' && given.since === undefined
+  const short = isPlainQuery && known !== undefined ? readHere(node, context, given, known) : undefined
   if (short !== undefined) return short
   // Work that has begun goes on.
   if (context.hops === 0 && !continuesTransaction(given)) node.lag.check()

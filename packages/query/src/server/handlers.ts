@@ -127,6 +127,9 @@ const sync: Handler<'sync', unknown> = async (node, context, operation) => {
   return routeSync(node, context, operation)
 }
 
+const across: Handler<'queryAll' | 'changes', unknown> = (node, context, operation) =>
+  node.across.read({ node, context, run: (peek) => handle(node, peek) }, operation)
+
 /** A database that is still being created has a status too. */
 const status: Handler<'status', unknown> = (node, context, { database }) => {
   const record = node.coordinator.record(internalName(context.principal.app, database))
@@ -162,6 +165,8 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   createTable: handleData,
   dropTable: handleData,
   watch: untimed((node, context, operation) => node.live.watch(context, operation)),
+  queryAll: untimed<'queryAll'>(across),
+  changes: untimed<'changes'>(across),
 
   // A database as a whole.
   open: untimed(open),

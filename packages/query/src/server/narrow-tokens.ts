@@ -12,6 +12,7 @@ import {
 export const narrowRefusal = (operation: Operation): DbClusterError | undefined => {
   if (OPERATIONS[operation.op].narrow !== true) return forbidden(`use the operation ${operation.op}`)
   if ('foreignKeys' in operation && operation.foreignKeys === false) return forbidden('switch foreign keys off')
+  if (operation.op === 'query' && operation.since !== undefined) return forbidden('read the position of its database')
   return undefined
 }
 

@@ -1,16 +1,5 @@
-import {
-  AuditTrail,
-  type Call,
-  type CopiedState,
-  type CopyOptions,
-  CreationQueue,
-  confirmPosition,
-  copyWhole,
-  ReservedNames,
-  Stamper,
-  Stamps,
-} from '@dbcluster/admin'
-import { JobRunner, withBytes } from '@dbcluster/jobs'
+import { type Call, type CopiedState, type CopyOptions, confirmPosition, copyWhole } from '@dbcluster/admin'
+import { type JobRunner, withBytes } from '@dbcluster/jobs'
 import {
   type CancelSignal,
   type ClientRequest,
@@ -27,33 +16,27 @@ import {
   ContentHashes,
   type DatabaseActivity,
   type LeaseHolder,
-  LocalDatabases,
-  Operations,
   type RequestContext,
   withOwnTimes,
 } from '@dbcluster/replica'
-import { LiveQueries } from '../live/live-queries.js'
-import { Router } from '../routing/router.js'
+import type { LiveQueries } from '../live/live-queries.js'
 import { PageLogHandOver } from '../sync/hand-over.js'
-import { PageLogs } from '../sync/page-logs.js'
+import type { PageLogs } from '../sync/page-logs.js'
 import { Admission, type Admitted, IN_PROGRESS_MAX } from './admission.js'
 import { CatchingUp } from './catching-up.js'
 import type { QueryNode } from './components.js'
+import { createNode } from './create-node.js'
 import { BackupAdvice, refuseDamagedWakes } from './damaged-databases.js'
 import { deadlineOf } from './deadline-of.js'
 import { type QueryComponents, withDefaults } from './defaults.js'
 import { isDormant, refuseIfDormant } from './dormancy.js'
 import { failureOf } from './failure.js'
 import { type GrantedLease, type LeaseRequest, ProcessLeases } from './grant-lease.js'
-import { handleData } from './handle-data.js'
 import { handle } from './handlers.js'
-import { Lag } from './lag.js'
 import { createLeaseService, type LeaseService } from './lease-service.js'
 import { logAnswer } from './log-answer.js'
 import { withPlainErrors } from './narrow-tokens.js'
 import { withDatabase } from './only-database.js'
-import { dialectOfNetwork, plannerOfNetwork } from './planner-of-network.js'
-import { presentReplicas } from './present-replicas.js'
 import { queryPlan } from './query-plan.js'
 import { RequestCodec } from './request-codec.js'
 
@@ -84,6 +67,8 @@ export class QueryService {
   readonly pageLogHandOver: PageLogHandOver
   /** @internal */
   readonly hashes: ContentHashes
+  /** @internal */
+  readonly sleepers: QueryNode['sleepers']
   readonly #node: QueryNode
   readonly #processes: ProcessLeases
   readonly #admission: Admission
@@ -95,31 +80,12 @@ export class QueryService {
   #draining = false
 
   constructor(given: QueryComponents) {
-    const complete = withDefaults(given)
-    const components = { ...complete, replicas: presentReplicas(complete), planner: plannerOfNetwork(complete) }
-    const { network, gates } = components
-    const databases = new LocalDatabases(components)
-    const dialect = dialectOfNetwork(components)
-    this.live = new LiveQueries(components, databases, (context, read) => handleData(this.#node, context, read))
-    this.pageLogs = new PageLogs(components)
-    this.hashes = new ContentHashes(components, databases)
-    const stamps = new Stamps()
-    this.#node = {
-      ...components,
-      databases,
-      dialect,
-      operations: new Operations(components, databases, dialect),
-      router: new Router(components, databases),
-      lag: new Lag(),
-      jobs: new JobRunner({ ...components, peerId: network.peerId, quietMs: () => gates.quietMs() }),
-      creations: new CreationQueue(),
-      live: this.live,
-      pageLogs: this.pageLogs,
-      stamps,
-      stamper: new Stamper({ ...components, databases, stamps }),
-      reserved: new ReservedNames(components),
-      trail: new AuditTrail(components.audit, components.nowMs),
-    }
+    const components = createNode(withDefaults(given))
+    this.#node = components
+    this.live = components.live
+    this.pageLogs = components.pageLogs
+    this.sleepers = components.sleepers
+    this.hashes = new ContentHashes(components, components.databases)
     this.pageLogHandOver = new PageLogHandOver(this.#node)
     this.#admission = new Admission(components.admission, () => performance.now())
     this.#backupAdvice = new BackupAdvice(components)

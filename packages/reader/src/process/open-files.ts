@@ -13,6 +13,17 @@ export class OpenFiles {
   readonly #firstOpens = new FirstOpens((path) => this.close(path))
   #current: Connection | undefined
 
+  /** Runs a read on a connection to the file. @throws ReadFailure `moved` */
+  use<T>(file: DatabaseFile, read: (connection: Connection) => T): T {
+    if (file.isReadOnce !== true || this.#byPath.has(file.path)) return read(this.connect(file))
+    const connection = new Connection(file, VALUE_MAX_BYTES)
+    try {
+      return read(connection)
+    } finally {
+      connection.close()
+    }
+  }
+
   /** @throws ReadFailure `moved` */
   connect(file: DatabaseFile): Connection {
     let connection = this.#byPath.get(file.path)

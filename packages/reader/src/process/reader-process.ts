@@ -105,7 +105,10 @@ export class ReaderProcess {
   send(batch: readonly Job[]): void {
     const { channel } = this.#child
     this.#sinceMs = performance.now()
-    for (const { read } of batch) this.#files.set(read.file.path, true)
+    for (const { file } of batch.map(({ read }) => read)) {
+      // Such a read takes no lock and leaves the file closed, so rqlited need not wait for it.
+      if (file.isReadOnce !== true || file.isImmutable !== true) this.#files.set(file.path, true)
+    }
     for (const job of batch) {
       this.#lastId += 1
       const id = this.#lastId

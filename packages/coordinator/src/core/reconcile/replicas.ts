@@ -146,6 +146,12 @@ export class Replicas extends Part implements LocalReplicas {
     this.#settle(replica, pass)
   }
 
+  /** A replica as the rules see it, for a caller that changes nothing. */
+  inspect(name: string): ReconcileContext | undefined {
+    const replica = this.get(name)
+    return replica && new ReconcileContext(this.#hosting, replica)
+  }
+
   begin(replica: Replica, apply?: (pass: ReconcileContext) => void): void {
     this.#store(replica)
     this.update(replica.saved.name, apply)

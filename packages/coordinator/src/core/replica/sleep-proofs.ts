@@ -41,14 +41,41 @@ export const onSleepAsked = (
   message: NodeMessageOf<'DATABASE_SLEEP_ASK'>,
 ): void => {
   if (isUnsure(pass)) return
-  const { stopped: own, saved } = pass
-  const { question, lastIndex, lastTerm } = message
-  // A voter that a copy has replaced has the same log, but counts its majority among the old voters.
-  const isVoter = own?.voters.some(({ id }) => peerOfRaftId(id) === from) === true
-  const vote = own !== undefined && isVoter && (own.lastTerm - lastTerm || own.lastIndex - lastIndex) <= 0
-  const { raftId } = saved.assignment
+  const [{ question }, { raftId }] = [message, pass.saved.assignment]
+  const vote = votesFor(pass.stopped, from, message)
   pass.send(from, { type: 'DATABASE_SLEEP_TOLD', ...keyOf(pass.replica), question, raftId, vote })
 }
+
+/** The stop record of the local replica, if it may begin a proof or vote in one. */
+export const certainStop = (pass: ReconcileContext | undefined): StopRecord | undefined =>
+  pass === undefined || isUnsure(pass) ? undefined : pass.stopped
+
+/** Where the sleeping replica of another node has stopped. */
+export type SleepQuestion = Omit<StopRecord, 'voters' | 'checksum'> & { readonly name: string }
+
+/**
+ * The vote for a node that proves many replicas at once. The local replica must also have ended the same run, so that any later
+ * write needs a later run.
+ * @returns the Raft id of the local replica; undefined if it does not vote
+ */
+export const voteOnSleep = (
+  pass: ReconcileContext | undefined,
+  from: string,
+  question: SleepQuestion,
+): string | undefined => {
+  const own = certainStop(pass)
+  const isBacked = own?.clusterId === question.clusterId && own.run >= question.run && votesFor(own, from, question)
+  return isBacked ? pass?.saved.assignment.raftId : undefined
+}
+
+/** A voter that a copy has replaced gets no vote. It has the same log, but counts its majority among the old voters. */
+const votesFor = (
+  own: StopRecord | undefined,
+  from: string,
+  log: Pick<StopRecord, 'lastTerm' | 'lastIndex'>,
+): boolean =>
+  own?.voters.some(({ id }) => peerOfRaftId(id) === from) === true &&
+  (own.lastTerm - log.lastTerm || own.lastIndex - log.lastIndex) <= 0
 
 export const onSleepAnswered = (
   pass: ReconcileContext,

@@ -64,6 +64,8 @@ export const sampleOperations = (
   endTransfer: { op: 'endTransfer', transfer: SAMPLE_TRANSFER },
   createKey: { op: 'createKey', hash: `sha256:${'a'.repeat(64)}`, scope: 'admin' },
   behind: { op: 'behind' },
+  queryAll: { op: 'queryAll', statement: { sql: 'SELECT 1' } },
+  changes: { op: 'changes' },
   diff: { op: 'diff', database, from: database },
   usage: { op: 'usage', database },
   databases: { op: 'databases' },

@@ -31,6 +31,13 @@ const transfer = (op: OperationName, name: string, json: unknown): SampleRequest
   path: `/v1/transfers/${name}`,
   json,
 })
+const across = (op: OperationName, name: string, json: unknown): SampleRequest => ({
+  endpoint: `POST /v1/databases/${name}`,
+  op,
+  method: 'POST',
+  path: `/v1/databases/${name}`,
+  json,
+})
 const libsql = (name: string, json: unknown): SampleRequest => ({
   endpoint: `POST /v1/${name}`,
   op: 'query',
@@ -67,6 +74,8 @@ export const sampleRequests = (database: string): readonly SampleRequest[] => [
   post('changeSettings', 'settings', { database, labels: { attacked: 'yes' } }),
   get('networkStatus', '/v1/network/status'),
   get('behind', '/v1/databases/behind'),
+  across('queryAll', 'query', { sql: 'SELECT 1' }),
+  across('changes', 'changes', {}),
   get('diff', `/v1/database/diff?database=${database}&from=${database}`),
   get('usage', `/v1/database/usage?database=${database}`),
   get('databases', '/v1/databases'),

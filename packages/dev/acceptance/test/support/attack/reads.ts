@@ -7,6 +7,8 @@ export const READS: readonly OperationName[] = [
   'watch',
   'schema',
   'behind',
+  'queryAll',
+  'changes',
   'diff',
   'outcome',
   'list',

@@ -1,0 +1,184 @@
+import {
+  Cancellation,
+  DbClusterError,
+  fromErrorBody,
+  isDbClusterError,
+  LIMITS,
+  type ListFilters,
+} from '@dbcluster/protocol/client'
+import { CALL_OPTIONS, type Caller, type CallOptions } from '../caller.js'
+import { checkOptions, type OptionNames } from '../check-options.js'
+import { pause } from '../deadline.js'
+import { FILTER_OPTIONS } from '../lists.js'
+import type { SqlFragment } from '../sql.js'
+import type { SqlInputArgs } from '../sql-values.js'
+import { toStatement } from '../statements.js'
+import {
+  type AcrossProgress,
+  type Entry,
+  filtersIn,
+  ownError,
+  type Page,
+  type PageRequest,
+  Pages,
+  resultIn,
+  type TypedResult,
+} from './pages.js'
+
+/** Settings of a feed of changes. `timeoutMs` is the time for each database. */
+export interface ChangesOptions extends CallOptions {
+  /** The `positions` of an earlier feed. @default none, so each database is `created` */
+  readonly since?: Iterable<readonly [database: string, position: string]>
+  /** A read. Each change then has its `result`, from the state of its position. */
+  readonly statement?: string | SqlFragment
+  readonly args?: SqlInputArgs
+  /** Whether each result has `types` and `reals`. @default false */
+  readonly types?: boolean
+  /** Whether the feed goes on until `signal` aborts it with `CANCELLED`. It checks about once a second. @default false */
+  readonly follow?: boolean
+  /** With `follow`: called for a retryable error of a request, which the feed then repeats. */
+  readonly onRetry?: (error: DbClusterError) => void
+}
+
+/**
+ * What has become of one database. `deleted` also means that it has left the selection. A name that was used again gives `deleted`
+ * and then `created`. An error has a position if the statement fails in the present data, so earlier rows are out of date.
+ */
+export type DatabaseChange<T> = { readonly database: string } & (
+  | {
+      readonly change: 'created' | 'changed' | 'replaced'
+      readonly position: string
+      readonly result?: TypedResult<T>
+      readonly error?: undefined
+    }
+  | { readonly change: 'deleted'; readonly position?: undefined; readonly error?: undefined }
+  | { readonly change?: undefined; readonly position?: string; readonly error: DbClusterError }
+)
+
+/** The changes of up to 1,000 databases. */
+export interface ChangePage<T> extends AcrossProgress {
+  readonly changes: readonly DatabaseChange<T>[]
+  /** New positions of unchanged databases. With them, the nodes skip those that still sleep. */
+  readonly positions: ReadonlyMap<string, string>
+  /** Whether it ends a pass over all databases. */
+  readonly isLast: boolean
+}
+
+/** The databases that have changed, in the order of their names. Many changes of one database may come as one. */
+export interface ChangeFeed<T> extends AsyncIterable<DatabaseChange<T>> {
+  /** The position of each database, for `since`. A change counts once you request the next one. */
+  readonly positions: ReadonlyMap<string, string>
+  /** The same changes in pages, for a consumer that stores each page in one transaction. */
+  pages(): AsyncIterable<ChangePage<T>>
+}
+
+const CHANGES_OPTIONS: OptionNames<ChangesOptions> = {
+  ...CALL_OPTIONS,
+  since: 'position positions',
+  statement: 'sql query',
+  args: '',
+  types: '',
+  follow: '',
+  onRetry: '',
+}
+
+/** The pause between two passes. After a long pass it is as long as that, up to `maxMs`, so a follower cannot keep the nodes busy. */
+const PAUSE = { minMs: 1_000, maxMs: 10_000 } as const
+
+/** Follows the changes of the selected databases. @throws DbClusterError `INVALID_REQUEST` for an unknown option */
+export const createChangeFeed = <T>(
+  caller: Caller,
+  filters: ListFilters,
+  options: ChangesOptions = {},
+): ChangeFeed<T> => {
+  checkOptions('databases.changes', filters, FILTER_OPTIONS)
+  checkOptions('databases.changes', options, CHANGES_OPTIONS)
+  const { since = [], statement, args, types } = options
+  if (typeof since !== 'object' || since === null || !(Symbol.iterator in since)) {
+    throw new DbClusterError('INVALID_REQUEST', 'since is not a Map or an array of pairs', {
+      hint: 'pass the positions of a feed. For an object, pass Object.entries(positions)',
+    })
+  }
+  const positions = new Map(since)
+  const request: PageRequest =
+    statement === undefined
+      ? { op: 'changes', ...filtersIn(filters) }
+      : { op: 'queryAll', ...filtersIn(filters), statement: toStatement(statement, args), ...(types && { types }) }
+  const advance = ({ database, change, position }: DatabaseChange<T>): void => {
+    if (change === 'deleted') positions.delete(database)
+    else if (position !== undefined) positions.set(database, position)
+  }
+  async function* pages(): AsyncGenerator<ChangePage<T>> {
+    for (;;) {
+      const beganMs = performance.now()
+      for await (const page of onePass<T>(new Pages(caller, request, options), positions, options)) {
+        yield page
+        page.changes.forEach(advance)
+        for (const [database, position] of page.positions) positions.set(database, position)
+      }
+      if (options.follow !== true) return
+      await rest(Math.min(Math.max(performance.now() - beganMs, PAUSE.minMs), PAUSE.maxMs), options)
+    }
+  }
+  return {
+    positions,
+    pages,
+    async *[Symbol.asyncIterator]() {
+      for await (const { changes } of pages()) {
+        for (const change of changes) {
+          yield change
+          advance(change)
+        }
+      }
+    },
+  }
+}
+
+/** Each request has the next positions, and ends at the last of them. */
+async function* onePass<T>(
+  pages: Pages,
+  positions: ReadonlyMap<string, string>,
+  options: ChangesOptions,
+): AsyncGenerator<ChangePage<T>> {
+  const known = [...positions].sort(([a], [b]) => (a < b ? -1 : 1))
+  let sent = 0
+  for (let after: string | null | undefined; after !== null; ) {
+    const part = known.slice(sent, sent + LIMITS.databasesPerPage)
+    const until = sent + part.length < known.length ? part.at(-1)?.[0] : undefined
+    const range = { since: Object.fromEntries(part), ...(after && { after }), ...(until && { until }) }
+    const page = await patiently(() => pages.read(range), options)
+    const end = page.result.continue_after ?? until ?? null
+    sent += part.filter(([database]) => database <= (end ?? database)).length
+    after = end
+    const { results } = page.result
+    const moved = results.filter(({ change, error }) => change === undefined && error === undefined)
+    yield {
+      changes: results.flatMap((entry) => changeIn<T>(entry, page)),
+      positions: new Map(moved.map(({ database, position = '' }) => [database, position])),
+      isLast: end === null,
+      ...pages.progress,
+    }
+  }
+}
+
+const changeIn = <T>({ change, error, result, ...entry }: Entry, page: Page): readonly DatabaseChange<T>[] => {
+  if (error !== undefined) return [{ ...entry, error: ownError(fromErrorBody(error)) }]
+  const rows = result && { result: resultIn<T>(result, page) }
+  return change === undefined ? [] : [{ ...entry, change, ...rows } as DatabaseChange<T>]
+}
+
+const patiently = async (read: () => Promise<Page>, options: ChangesOptions): Promise<Page> => {
+  for (;;) {
+    try {
+      return await read()
+    } catch (error) {
+      if (options.follow !== true || !isDbClusterError(error) || !(error.retryable || error.code === 'TIMEOUT'))
+        throw error
+      options.onRetry?.(error)
+      await rest(PAUSE.minMs, options)
+    }
+  }
+}
+
+/** An aborted signal ends the pause, and the next request then fails. */
+const rest = (ms: number, { signal }: CallOptions): Promise<void> => pause(ms, signal ?? new Cancellation())

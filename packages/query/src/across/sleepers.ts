@@ -1,0 +1,161 @@
+import { Deadline } from '@dbcluster/base'
+import { settingsOf } from '@dbcluster/metadata'
+import {
+  type CancelSignal,
+  createChecker,
+  type DatabaseRecord,
+  decodeMessage,
+  encodeMessage,
+  toDbClusterError,
+  toErrorBody,
+} from '@dbcluster/protocol'
+import { SLEEPERS_PROTOCOL, SleeperRequestSchema, type SleeperShare } from '@dbcluster/protocol/internal'
+import {
+  checkStatements,
+  type DatabaseComponents,
+  holdersOf,
+  type ReadRequest,
+  type Sleeper,
+  StoppedFiles,
+  withIntegerArguments,
+} from '@dbcluster/replica'
+import { plannerWithoutForeignKeys } from '@dbcluster/sql'
+import { inOrder } from './in-order.js'
+import { bytesOf, type Outcome } from './outcome.js'
+import { proveAsleep, voteOnSleep } from './sleep-votes.js'
+
+/** Enough reads to fill a batch for each of two reader processes. */
+const LANES = 32
+/** The longest wait for a request that reads no file. */
+const ANSWER_WITHIN_MS = 1_000
+
+/** What a node has found of one database. `true`: it is still at the caller's position. `false`: it needs an ordinary read. */
+export type Found = Outcome | boolean
+
+/** The nodes that have stopped in the last run that a record knows. None if a replica is awake in that run. */
+export const sleepingHolders = (record: DatabaseRecord): readonly string[] => {
+  const states = holdersOf(record).flatMap((peerId) => {
+    const state = record.replicas[peerId]?.value
+    return state?.clusterId === record.decree.clusterId ? { peerId, run: state.run ?? 1, status: state.status } : []
+  })
+  const lastRun = Math.max(...states.map(({ run }) => run))
+  const stopped = states.filter(({ run, status }) => run === lastRun && status === 'stopped')
+  // A node that has died still reports its replica as awake. With the others asleep, no majority is left in that run.
+  return stopped.length >= holdersOf(record).length / 2 ? stopped.map(({ peerId }) => peerId) : []
+}
+
+/** Reads many sleeping databases, each from a file of the node that holds it. DESIGN.md has the whole way. */
+export class Sleepers {
+  readonly #node: DatabaseComponents
+  readonly #files: StoppedFiles
+  readonly #requests = createChecker(SleeperRequestSchema)
+
+  constructor(node: DatabaseComponents) {
+    this.#node = node
+    this.#files = new StoppedFiles(node)
+  }
+
+  /** Lets a node read its share. @returns what it has found of the first databases. The others were beyond its budget */
+  async readAt(peerId: string, share: SleeperShare, signal: AbortSignal): Promise<readonly Found[]> {
+    if (peerId === this.#node.network.peerId) return this.#readHere(share, signal)
+    const found = await this.#ask<Found[]>(peerId, share, { signal, timeoutMs: share.timeoutMs + ANSWER_WITHIN_MS })
+    return found ?? share.names.map(() => false)
+  }
+
+  /** Whether a node has a record of each name that is not a tombstone. Undefined if it does not respond. */
+  knownAt(peerId: string, names: readonly string[]): Promise<readonly boolean[] | undefined> {
+    return this.#ask(peerId, { names }, { timeoutMs: ANSWER_WITHIN_MS })
+  }
+
+  /** Handles a request on `SLEEPERS_PROTOCOL`. Accept it from members only. @throws DbClusterError `INVALID_REQUEST` */
+  async handle(incoming: { from: string; payload: Uint8Array; signal: CancelSignal }): Promise<Uint8Array> {
+    const request = this.#requests.check(decodeMessage(incoming.payload))
+    if ('since' in request) return encodeMessage(await this.#readHere(request, incoming.signal))
+    if ('runs' in request) return encodeMessage(voteOnSleep(this.#node, incoming.from, request))
+    return encodeMessage(request.names.map((name) => this.#node.coordinator.record(name)?.deleted === false))
+  }
+
+  async #readHere(share: SleeperShare, signal: CancelSignal): Promise<readonly Found[]> {
+    const found: Found[] = share.names.map(() => false)
+    const open: (Sleeper & { readonly at: number; readonly since: string })[] = []
+    for (const [at, name] of share.names.entries()) {
+      const [sleeper, since = ''] = [this.#sleeperOf(name, share.clusterIds[at]), share.since[at]]
+      if (sleeper === undefined) continue
+      if (this.#files.isAt(sleeper, since)) found[at] = true
+      else open.push({ at, since, ...sleeper })
+    }
+    if (open.length === 0) return found
+
+    const deadline = new Deadline(share.timeoutMs)
+    signal.addEventListener('abort', deadline.cancel, { once: true })
+    const proven = await proveAsleep(open, {
+      self: this.#node.network.peerId,
+      ask: (peerId, questions) => this.#ask(peerId, questions, { timeoutMs: ANSWER_WITHIN_MS }),
+    })
+    const requestFor = requestsOf(this.#node, share)
+    const budget = { lanes: LANES, ms: deadline.leftMs() / 2, bytes: share.bytesMax }
+    let bytes = 0
+    const count = await inOrder(open, budget, async (one) => {
+      if (!proven.has(one)) return 0
+      const read = async () => this.#files.read(one, { since: one.since, request: requestFor(one.record), deadline })
+      const outcome = await read().catch(sqlErrorOf)
+      const size = outcome === undefined ? 0 : bytesOf(outcome)
+      // Reads that were in progress together must not outgrow a message.
+      if (outcome !== undefined && bytes < 2 * share.bytesMax) found[one.at] = outcome
+      bytes += size
+      return size
+    })
+    signal.removeEventListener('abort', deadline.cancel)
+    deadline.end()
+    return found.slice(0, open[count]?.at)
+  }
+
+  /** The replica here, if it has stopped in the last run that this node has heard of. */
+  #sleeperOf(name: string, clusterId: string | undefined): Sleeper | undefined {
+    const { coordinator, network } = this.#node
+    const [record, stopped] = [coordinator.database(name), coordinator.certainStop(name)]
+    if (record === undefined || stopped === undefined || stopped.clusterId !== clusterId) return undefined
+    return sleepingHolders(record).includes(network.peerId) ? { record, stopped } : undefined
+  }
+
+  /** @returns undefined after any failure. The databases then get ordinary reads, which report their errors */
+  #ask<T>(
+    peerId: string,
+    request: object,
+    options: { signal?: AbortSignal; timeoutMs: number },
+  ): Promise<T | undefined> {
+    const { network } = this.#node
+    if (!network.connectedPeers().includes(peerId)) return Promise.resolve(undefined)
+    return network
+      .request(peerId, SLEEPERS_PROTOCOL, encodeMessage(request), options)
+      .then((response) => decodeMessage(response) as T)
+      .catch(() => undefined)
+  }
+}
+
+/** Any other failure, such as a large or slow result, is left to an ordinary read with its higher limits. */
+const sqlErrorOf = (thrown: unknown): Outcome | undefined => {
+  const error = toDbClusterError(thrown)
+  return error.code === 'SQL_ERROR' ? { error: toErrorBody(error) } : undefined
+}
+
+/** Checks the statement once for each kind of database. */
+const requestsOf = (
+  node: Pick<DatabaseComponents, 'planner' | 'limits'>,
+  { statement, bytesMax }: SleeperShare,
+): ((record: DatabaseRecord) => ReadRequest | undefined) => {
+  if (statement === undefined) return () => undefined
+  const limits = { ...node.limits, resultBytesMax: Math.min(node.limits.resultBytesMax, bytesMax) }
+  const given = { op: 'query', database: '', json: 'arrays', statement } as ReadRequest['operation']
+  const requests = new Map<string, ReadRequest>()
+  return (record) => {
+    const [{ foreignKeys }, { integerArguments }] = [record.decree, settingsOf(record)]
+    const kind = `${foreignKeys} ${integerArguments}`
+    if (!requests.has(kind)) {
+      const operation = integerArguments ? withIntegerArguments(given) : given
+      const planner = foreignKeys ? node.planner : plannerWithoutForeignKeys(node.planner)
+      requests.set(kind, { operation, limits, statements: checkStatements({ planner, limits }, operation).statements })
+    }
+    return requests.get(kind)
+  }
+}

@@ -1,0 +1,41 @@
+import { AuditTrail, CreationQueue, ReservedNames, Stamper, Stamps } from '@dbcluster/admin'
+import { JobRunner } from '@dbcluster/jobs'
+import { LocalDatabases, Operations } from '@dbcluster/replica'
+import { AcrossPages } from '../across/pages.js'
+import { Sleepers } from '../across/sleepers.js'
+import { LiveQueries } from '../live/live-queries.js'
+import { Router } from '../routing/router.js'
+import { PageLogs } from '../sync/page-logs.js'
+import type { NodeComponents, QueryNode } from './components.js'
+import { handleData } from './handle-data.js'
+import { Lag } from './lag.js'
+import { dialectOfNetwork, plannerOfNetwork } from './planner-of-network.js'
+import { presentReplicas } from './present-replicas.js'
+
+/** Adds the state that a node keeps between requests to its components. */
+export const createNode = (given: NodeComponents): QueryNode => {
+  const components = { ...given, replicas: presentReplicas(given), planner: plannerOfNetwork(given) }
+  const { network, gates } = components
+  const databases = new LocalDatabases(components)
+  const dialect = dialectOfNetwork(components)
+  const stamps = new Stamps()
+  const node: QueryNode = {
+    ...components,
+    databases,
+    dialect,
+    operations: new Operations(components, databases, dialect),
+    router: new Router(components, databases),
+    lag: new Lag(),
+    jobs: new JobRunner({ ...components, peerId: network.peerId, quietMs: () => gates.quietMs() }),
+    creations: new CreationQueue(),
+    live: new LiveQueries(components, databases, (context, read) => handleData(node, context, read)),
+    across: new AcrossPages(),
+    sleepers: new Sleepers(components),
+    pageLogs: new PageLogs(components),
+    stamps,
+    stamper: new Stamper({ ...components, databases, stamps }),
+    reserved: new ReservedNames(components),
+    trail: new AuditTrail(components.audit, components.nowMs),
+  }
+  return node
+}
