@@ -1,4 +1,4 @@
-import type { Database, StatementInput } from '@dbcluster/client'
+import { type Client, type Database, prepareMigrations, type StatementInput } from '@dbcluster/client'
 
 /** One database for each, as an application with a database per customer has them. The first ones are the largest and busiest. */
 // biome-ignore format: a list of words
@@ -10,30 +10,60 @@ export const DEMO_NAMES: readonly string[] = [
 
 const PRODUCTS = `["Espresso beans","Green tea","Oat biscuits","Olive oil","Sea salt","Dark chocolate","Wild honey","Rye bread","Chili sauce","Almond butter","Basmati rice","Dried mango"]`
 
-const SCHEMA = [
-  'CREATE TABLE products (id INTEGER PRIMARY KEY, name TEXT NOT NULL UNIQUE, price REAL NOT NULL, in_stock INTEGER NOT NULL)',
-  'CREATE TABLE customers (id INTEGER PRIMARY KEY, email TEXT NOT NULL UNIQUE, newsletter INTEGER NOT NULL DEFAULT 0, note TEXT)',
-  `CREATE TABLE orders (
+/** Each shop begins as a copy of this database. */
+const DEMO_TEMPLATE = 'template'
+
+const FIRST_FILES = {
+  '0001_shop.sql': `
+CREATE TABLE products (id INTEGER PRIMARY KEY, name TEXT NOT NULL UNIQUE, price REAL NOT NULL, in_stock INTEGER NOT NULL);
+CREATE TABLE customers (id INTEGER PRIMARY KEY, email TEXT NOT NULL UNIQUE, newsletter INTEGER NOT NULL DEFAULT 0, note TEXT);
+CREATE TABLE orders (
   id INTEGER PRIMARY KEY,
   customer_id INTEGER NOT NULL REFERENCES customers (id),
   product_id INTEGER NOT NULL REFERENCES products (id),
   quantity INTEGER NOT NULL CHECK (quantity > 0),
   status TEXT NOT NULL DEFAULT 'new',
   placed_at TEXT NOT NULL
-)`,
-  'CREATE INDEX orders_by_customer ON orders (customer_id)',
-  `CREATE VIEW revenue AS
+);
+CREATE INDEX orders_by_customer ON orders (customer_id);
+CREATE VIEW revenue AS
   SELECT name AS product, sum(quantity) AS sold, round(sum(quantity * price), 2) AS revenue
-  FROM orders JOIN products ON products.id = product_id GROUP BY name`,
-]
+  FROM orders JOIN products ON products.id = product_id GROUP BY name;`,
+}
+const SECOND_FILES = { ...FIRST_FILES, '0002_gift_notes.sql': 'ALTER TABLE orders ADD COLUMN gift_note TEXT;' }
+const THIRD_FILES = {
+  ...SECOND_FILES,
+  '0003_reviews.sql':
+    'CREATE TABLE reviews (id INTEGER PRIMARY KEY, product_id INTEGER NOT NULL REFERENCES products (id), stars INTEGER NOT NULL);',
+}
+
+/**
+ * The migrations that the template gets just before the shop of that rank signs up. No shop is migrated, so the oldest ones are behind.
+ * The dashboard's page Migrations thus has two groups to show, and the start needs no further write to a shop.
+ */
+const RELEASES: ReadonlyMap<number, Readonly<Record<string, string>>> = new Map([
+  [0, FIRST_FILES],
+  [2, SECOND_FILES],
+  [6, THIRD_FILES],
+])
 
 const CUSTOMERS = 200
 
 const numbers = (count: number): string => JSON.stringify(Array.from({ length: count }, (_, at) => at + 1))
 
-/** Gives a shop its tables and rows, unless an earlier run has. @param rank its position in {@link DEMO_NAMES} */
-export const fillShop = async (shop: Database, rank: number): Promise<void> => {
-  if ((await shop.schema()).tables.length > 0) return
+/** Makes a shop from the template, unless an earlier run has. Call it in the order of {@link DEMO_NAMES}. @param rank the shop's position there */
+export const openShop = async (client: Client, name: string, rank: number): Promise<Database> => {
+  const files = RELEASES.get(rank)
+  if (files) await (await prepareMigrations(files)).apply(await client.database(DEMO_TEMPLATE, { open: false }))
+  // A sign-up would fail for a shop that the user has made or replaced.
+  if (!(await client.databases.list()).includes(name)) await client.databases.create(name, { from: DEMO_TEMPLATE })
+  const shop = await client.database(name, { open: false })
+  await fillShop(shop, rank)
+  return shop
+}
+
+const fillShop = async (shop: Database, rank: number): Promise<void> => {
+  if ((await shop.query('SELECT 1 FROM products LIMIT 1')).rows.length > 0) return
   const rows: readonly StatementInput[] = [
     {
       sql: 'INSERT INTO products (name, price, in_stock) SELECT value, 2.5 + key * 7 % 11, 40 + key * 37 % 160 FROM json_each(?)',
@@ -50,7 +80,7 @@ export const fillShop = async (shop: Database, rank: number): Promise<void> => {
       args: [Math.floor(Date.now() / 1_000), numbers(Math.round(6_000 / (rank + 1)))],
     },
   ]
-  await shop.transaction([...SCHEMA, ...rows])
+  await shop.transaction(rows)
 }
 
 const upTo = (count: number): number => 1 + Math.floor(Math.random() * count)

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { type Client, createClient, type Database } from '@dbcluster/client'
 import { toDbClusterError } from '@dbcluster/protocol'
 import type { ClusterFile } from './cluster.js'
-import { browseShop, DEMO_NAMES, fillShop, orderFromShop } from './demo-shops.js'
+import { browseShop, DEMO_NAMES, openShop, orderFromShop } from './demo-shops.js'
 
 /** Short enough to watch. The user's own `--set` comes later, and wins. */
 export const DEMO_SETS: readonly string[] = ['database.hibernation_timeout=15s']
@@ -31,12 +31,10 @@ export const runDemo = async ({ url, api_key }: ClusterFile, components: DemoCom
 }
 
 const makeShops = async (client: Client, shops: Database[], { say, signal }: DemoComponents): Promise<void> => {
-  say(`demo: making ${DEMO_NAMES.length} databases; the dashboard shows them as they come`)
+  say(`demo: making ${DEMO_NAMES.length} databases from a template; the dashboard shows them as they come`)
   try {
     for (const [rank, name] of DEMO_NAMES.entries()) {
-      const shop = await client.database(name)
-      await fillShop(shop, rank)
-      shops.push(shop)
+      shops.push(await openShop(client, name, rank))
       if (shops.length % 10 === 0) say(`demo: ${shops.length} of ${DEMO_NAMES.length} databases are ready`)
     }
   } catch (error) {
