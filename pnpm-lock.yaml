@@ -1069,6 +1069,9 @@ importers:
       '@multiformats/multiaddr':
         specifier: 'catalog:'
         version: 13.0.3
+      '@photostructure/sqlite':
+        specifier: 'catalog:'
+        version: 2.6.0
       aws4fetch:
         specifier: 'catalog:'
         version: 1.0.20

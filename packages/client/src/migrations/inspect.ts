@@ -4,7 +4,7 @@ import type { PeekOptions } from '../database-options.js'
 import { compare, listed, type MigrationRules, type MigrationStatus } from './compare.js'
 import { positionText } from './file-error.js'
 import { hasTables, type Ledger, readLedger } from './ledger.js'
-import { type OtherRecord, readOtherRecords, readSchemaNames } from './other-records.js'
+import { type OtherRecord, readOtherRecords, readSchemaNames, type SchemaNames } from './other-records.js'
 import type { CheckedMigration } from './prepare-migration.js'
 import { quoted } from './table-changes.js'
 
@@ -16,7 +16,8 @@ export interface Inspection {
   readonly adopted: readonly OtherRecord[]
 }
 
-interface Inspected {
+/** What is compared. */
+export interface Inspected {
   readonly db: Database
   readonly list: readonly CheckedMigration[]
   readonly rules: MigrationRules
@@ -39,10 +40,16 @@ export const inspect = async (inspected: Inspected): Promise<Inspection> => {
   return await (now.size > 0 ? withLedger(inspected, now) : first)
 }
 
-/** The other tool may still be in use. */
-const withLedger = async ({ db, list, rules, read }: Inspected, ledger: Ledger): Promise<Inspection> => {
+/** Inspects a database whose ledger has rows. Another tool may still be in use. @param names @default they are read if needed */
+export const withLedger = async (
+  { db, list, rules, read }: Inspected,
+  ledger: Ledger,
+  names?: SchemaNames,
+): Promise<Inspection> => {
   const lacksNone = list.every(({ name }) => ledger.has(name))
-  const records = lacksNone ? [] : await readOtherRecords(db, { list, ...(await readSchemaNames(db, read)) }, read)
+  const records = lacksNone
+    ? []
+    : await readOtherRecords(db, { list, ...(names ?? (await readSchemaNames(db, read))) }, read)
   const adopted = records.filter(({ applied }) => applied.length > 0)
   const assumed = new Set(adopted.flatMap(({ applied }) => applied))
   return { ledger, adopted, status: compare(list, { ledger, assumed }, rules) }

@@ -1,12 +1,14 @@
-import { Cancellation, DbClusterError, isDbClusterError } from '@dbcluster/protocol/client'
+import { Cancellation, DbClusterError, isDbClusterError, type ListFilters } from '@dbcluster/protocol/client'
 import { CALL_OPTIONS, type CallOptions, callOptionsOf } from '../caller.js'
 import { checkOptions, type OptionNames } from '../check-options.js'
+import type { Client } from '../client.js'
 import type { Database } from '../database.js'
 import type { PeekOptions } from '../database-options.js'
 import { pause } from '../deadline.js'
 import { compare, type MigrationRules, type MigrationStatus } from './compare.js'
 import { keepsForeignKeys } from './foreign-keys.js'
 import { inspect } from './inspect.js'
+import { inspectAll, type StatusOfOne } from './inspect-all.js'
 import { explainFailure, record, run } from './ledger.js'
 import { type MigrationsInput, nameOf, sourcesOf } from './migration-sources.js'
 import { type CheckedMigration, type PreparedMigration, prepareMigration } from './prepare-migration.js'
@@ -19,7 +21,7 @@ export interface MigrateOptions extends MigrationRules, CallOptions {
   readonly onApplied?: ((name: string) => void) | undefined
 }
 
-/** One object may serve all three methods. */
+/** One object may serve all methods. */
 const MIGRATE_OPTIONS: OptionNames<MigrateOptions> = {
   ...CALL_OPTIONS,
   allowOutOfOrder: '',
@@ -59,6 +61,8 @@ export interface Migrations {
    * @throws DbClusterError `DATABASE_NOT_FOUND`
    */
   status(db: Database, options?: MigrationRules & CallOptions): Promise<MigrationStatus>
+  /** The same for all selected databases, in the order of their names. The nodes read them with one query. */
+  statusOfAll(client: Client, filters: ListFilters, options?: MigrationRules & CallOptions): AsyncIterable<StatusOfOne>
   /**
    * Applies those that a database lacks, each once and in a transaction of its own. If it lacks none, that takes one read, which does
    * not wake it. After any error, the call may be repeated.
@@ -86,6 +90,11 @@ export const prepareMigrations = async (input: MigrationsInput): Promise<Migrati
     status: async (db, options = {}) =>
       (await inspect({ db, list, rules: withNames(list, options), read: { peek: true, ...callOptionsOf(options) } }))
         .status,
+    statusOfAll: (client, filters, options = {}) =>
+      inspectAll(
+        { client, filters },
+        { list, rules: withNames(list, options), read: { peek: true, ...callOptionsOf(options) } },
+      ),
     apply: async (db, options = {}) => apply(db, list, withNames(list, options)),
   }
 }

@@ -63,8 +63,11 @@ const KNOWN_TABLE =
 const RECORD_COLUMN = /^(?:applied_at|version|version_id|hash|checksum|batch)$/i
 
 /** Reads the names in the schema. */
-export const readSchemaNames = async (db: Database, read: PeekOptions): Promise<SchemaNames> => {
-  const { values } = await db.query('SELECT type, name FROM sqlite_schema', [], read)
+export const readSchemaNames = async (db: Database, read: PeekOptions): Promise<SchemaNames> =>
+  schemaNamesOf((await db.query('SELECT type, name FROM sqlite_schema', [], read)).values)
+
+/** @param values rows that begin with a type and a name */
+export const schemaNamesOf = (values: readonly (readonly unknown[])[]): SchemaNames => {
   const of = (wanted: string) =>
     new Set(values.flatMap(([type, name]) => (type === wanted ? folded(String(name)) : [])))
   return { tables: of('table'), indexes: of('index') }

@@ -1,6 +1,5 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { bareBinary } from '@dbcluster/testkit'
-import { acrossRow } from './many/across.js'
 import { asleepRow } from './many/asleep.js'
 import { joinsRow } from './many/joins.js'
 import { libsqlRow } from './many/libsql.js'
@@ -48,7 +47,6 @@ const measure = async (config: ManyConfig): Promise<string> => {
   const points = await sweep(fleet, planSweep(config))
   const last = await measureParts({
     joins: joinsRow(fleet),
-    across: acrossRow(fleet),
     asleep: asleepRow(fleet),
     migrate: migrateRow(fleet),
   })

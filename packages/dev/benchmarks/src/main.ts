@@ -3,6 +3,7 @@ import { APPLICATION_OPTIONS, APPLICATION_USAGE } from './application/options.js
 import { benchApplication } from './bench-application.js'
 import { benchBlob } from './bench-blob.js'
 import { benchBranch } from './bench-branch.js'
+import { benchCollect } from './bench-collect.js'
 import { benchCostly } from './bench-costly.js'
 import { benchCrowd } from './bench-crowd.js'
 import { benchCustomers } from './bench-customers.js'
@@ -92,6 +93,7 @@ const BENCHMARKS = {
     what: 'so many sign-ups; then a migration of a tenth, and who is behind',
   },
   scrub: { run: benchScrub, runs: 10_000, what: 'so many sign-ups; then a scrub that must find ten damaged files' },
+  collect: { run: benchCollect, runs: 10_000, what: 'so many sign-ups; then a query over all, and db collect' },
   branch: { run: benchBranch, runs: 20, what: 'from asking for a branch of 1 MB to its first acknowledged write' },
   history: { run: benchHistory, runs: 7, what: 'inserts with a history beside inserts without a store' },
   store: {

@@ -15,6 +15,7 @@ const MODES = ['box', 'list', 'tabs', 'csv', 'json'] as const
 interface QueryOptions extends JsonOptions, SelectorOptions {
   readonly mode?: (typeof MODES)[number]
   readonly headers?: true
+  readonly after?: string
   readonly concurrency: number
   /** The time limit for each database, in seconds. */
   readonly timeout: number
@@ -35,15 +36,16 @@ export const addQueryCommand = (db: Command, init: ProcessInit): void => {
     .addOption(new Option('--mode <mode>', 'how to print rows (default: box on a terminal, else list)').choices(MODES))
     .option('--json', 'the same as --mode json')
     .option('--headers', 'begin list, tabs and csv with the names of the columns')
-    .option('--concurrency <number>', 'databases at a time', integerOption(1, 64), 32)
+    .option('--after <name>', 'continue after this database')
+    .option('--concurrency <number>', 'databases at a time, only with nodes before 0.6.0', integerOption(1, 64), 32)
     .option('--timeout <seconds>', 'for one database', integerOption(1, 600), LIMITS.queryTimeoutMs / 1_000)
     .addHelpText('after', HELP)
     .action((sql: string, options: QueryOptions) =>
-      withTargets([], { ...init, ...options }, (client, { length: count }, filters) => {
-        const { concurrency, timeout } = options
+      withTargets([], { ...init, ...options }, (client, names, filters) => {
+        const { after, concurrency, timeout } = options
         return printAll(
-          client.databases.query(filters, sql, { concurrency, timeoutMs: 1_000 * timeout }),
-          count,
+          client.databases.query(filters, sql, { after, concurrency, timeoutMs: 1_000 * timeout }),
+          names.filter((name) => name > (after ?? '')).length,
           options,
         )
       }),
@@ -59,9 +61,11 @@ const printAll = async (
   const printer = new RowPrinter(options)
   const errors: DbClusterError[] = []
   let done = 0
+  let last: string | undefined
   try {
     for await (const result of results) {
       progress.clear()
+      last = result.database
       const error = result.error === undefined ? printer.add(result) : result.error
       if (error !== undefined) {
         errors.push(error)
@@ -70,6 +74,11 @@ const printAll = async (
       progress.show(`${++done} of ${count} databases`)
       if (process.stdout.writableNeedDrain) await new Promise((resolve) => process.stdout.once('drain', resolve))
     }
+  } catch (error) {
+    progress.clear()
+    if (last !== undefined)
+      process.stderr.write(`Stopped after ${done} of ${count} databases. To continue: --after ${last}\n`)
+    throw error
   } finally {
     progress.clear()
     printer.end()

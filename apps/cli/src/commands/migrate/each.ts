@@ -1,5 +1,5 @@
 import type { Client, MigrateOptions, MigrationStatus, Migrations } from '@dbcluster/client'
-import { type DbClusterError, toDbClusterError } from '@dbcluster/protocol'
+import { type DbClusterError, type ListFilters, toDbClusterError } from '@dbcluster/protocol'
 
 /** The result of inspecting or migrating one database. The lists identify migrations by their names. */
 export interface Outcome {
@@ -28,12 +28,21 @@ export interface Job {
 /** Reads the migration status of a database. Never throws. */
 export const inspectOne = async ({ client, migrations, options }: Job, database: string): Promise<Outcome> => {
   try {
-    const status = await migrations.status(await client.database(database, { open: false }), options)
-    const { missing, conflict } = status
-    return { ...NOTHING, database, missing, status, ...(conflict && { error: conflict }) }
+    return withStatus(database, await migrations.status(await client.database(database, { open: false }), options))
   } catch (error) {
     return { ...NOTHING, database, error: toDbClusterError(error) }
   }
+}
+
+/** Reads the migration status of all selected databases, with one query that the nodes run. */
+export async function* inspectAll({ client, migrations, options }: Job, filters: ListFilters): AsyncGenerator<Outcome> {
+  for await (const { database, status, error } of migrations.statusOfAll(client, filters, options))
+    yield error === undefined ? withStatus(database, status) : { ...NOTHING, database, error }
+}
+
+const withStatus = (database: string, status: MigrationStatus): Outcome => {
+  const { missing, conflict } = status
+  return { ...NOTHING, database, missing, status, ...(conflict && { error: conflict }) }
 }
 
 /** Applies the pending migrations to a database. Returns an error as part of the outcome, and never throws. */

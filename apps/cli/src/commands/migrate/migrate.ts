@@ -10,7 +10,7 @@ import { databaseOptions, integerOption, listOption } from '../../terminal/optio
 import { ProgressLine } from '../../terminal/progress-line.js'
 import { print } from '../../terminal/screen.js'
 import { formatCount } from '../../terminal/units.js'
-import { inspectOne, type Job, migrateOne, type Outcome } from './each.js'
+import { inspectAll, inspectOne, type Job, migrateOne, type Outcome } from './each.js'
 import { readMigrationFolder } from './files.js'
 import {
   isBehind,
@@ -141,6 +141,14 @@ const goThrough = async ({ names, filters }: Targets, job: Job, options: Options
     const rounds = { client: job.client, filters: filters ?? {}, migrate, note }
     if (options.first !== undefined) return await migrateFirst(options.first, names, rounds)
     if (filters !== undefined && !onlyReads) return await migrateInRounds(names, rounds)
+    if (filters !== undefined) {
+      const inspected: Outcome[] = []
+      for await (const outcome of inspectAll(job, filters)) {
+        inspected.push(outcome)
+        onOutcome(outcome)
+      }
+      return { outcomes: inspected, notTried: [] }
+    }
     const outcomes = await migrate(names)
     return { outcomes, notTried: names.slice(outcomes.length) }
   } finally {

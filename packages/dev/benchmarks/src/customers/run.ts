@@ -22,7 +22,7 @@ export const CUSTOMERS_OPTIONS = {
 } as const
 
 /** Their section of `--help`. */
-export const CUSTOMERS_USAGE = `Of customers, replace, migrate and scrub, which exit with 1 when a request fails, a row is wrong or a step is not complete:
+export const CUSTOMERS_USAGE = `Of customers, replace, migrate, scrub and collect, which exit with 1 when a request fails, a row is wrong or a step is not complete:
   --databases N     the same as --runs
   --directory DIR   keeps the nodes and the results there; the same command then continues
   --minutes N       stops after this time (${DEFAULTS.minutes}), as it does at Ctrl-C

@@ -2,7 +2,7 @@ import { resolve } from 'node:path'
 import { chosen, OptionError, positive, positiveInteger, refuseOthers } from '../throughput/options.js'
 
 /** Later parts use the databases of earlier ones. */
-const PARTS = ['libsql', 'beside', 'joins', 'across', 'asleep', 'migrate'] as const
+const PARTS = ['libsql', 'beside', 'joins', 'asleep', 'migrate'] as const
 /** What can be measured by itself. */
 export type ManyPart = (typeof PARTS)[number]
 
