@@ -1774,6 +1774,9 @@ importers:
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2
+      '@photostructure/sqlite':
+        specifier: 'catalog:'
+        version: 2.6.0
       '@swc/core':
         specifier: 'catalog:'
         version: 1.16.22

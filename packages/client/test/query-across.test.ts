@@ -1,10 +1,61 @@
 import { expect, test } from '@jest/globals'
 import { createClient } from '../src/index.js'
 
+const clientOf = (answer: (path: string) => Response) =>
+  createClient({
+    url: 'http://127.0.0.1:1',
+    apiKey: 'key',
+    fetch: async (url) => answer(new URL(String(url)).pathname),
+  })
+
+const all = async <T>(items: AsyncIterable<T>): Promise<T[]> => {
+  const found: T[] = []
+  for await (const item of items) found.push(item)
+  return found
+}
+
+const EMPTY = { results: [], count: 0, continue_after: null }
+const refusal = (code: string, status: number): Response => Response.json({ error: { code, message: '' } }, { status })
+
 test.each([['gone'], [['gone']]])('a query over many reports the name %j that no database has', async (match) => {
-  const fetch = async () => Response.json({ databases: [] })
-  const { databases } = createClient({ url: 'http://127.0.0.1:1', apiKey: 'key', fetch })
-  const results: unknown[] = []
-  for await (const result of databases.query({ match } as never, 'SELECT 1')) results.push(result)
-  expect(results).toMatchObject([{ database: 'gone', error: { code: 'DATABASE_NOT_FOUND' } }])
+  const { databases } = clientOf(() => Response.json(EMPTY))
+  expect(await all(databases.query({ match } as never, 'SELECT 1'))).toMatchObject([
+    { database: 'gone', error: { code: 'DATABASE_NOT_FOUND' } },
+  ])
+})
+
+test.each([
+  ['ROUTE_NOT_FOUND', 404],
+  ['UPGRADE_REQUIRED', 409],
+])('after %s, a query over many reads each database, and the feed asks for an upgrade', async (code, status) => {
+  const { databases } = clientOf((path) => {
+    if (path === '/v1/database/list') return Response.json({ databases: ['a', 'b', 'c'] })
+    return path === '/v1/database/query' ? Response.json({ columns: ['n'], rows: [[1]] }) : refusal(code, status)
+  })
+  expect(await all(databases.query({}, 'SELECT 1 AS n', { after: 'a' }))).toMatchObject([
+    { database: 'b', rows: [{ n: 1 }] },
+    { database: 'c', rows: [{ n: 1 }] },
+  ])
+  await expect(all(databases.changes({}))).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' })
+})
+
+test('a change counts as handled only when the consumer requests the next one', async () => {
+  const results = ['a', 'b'].map((database) => ({ database, change: 'created', position: 'p' }))
+  const feed = clientOf(() => Response.json({ ...EMPTY, results })).databases.changes({})
+  for await (const { database } of feed) if (database === 'b') break
+  expect([...feed.positions]).toEqual([['a', 'p']])
+})
+
+test('a feed that follows reports a retryable error, and ends when its signal aborts', async () => {
+  const [stop, codes] = [new AbortController(), [] as string[]]
+  const onRetry = ({ code }: { code: string }): void => {
+    codes.push(code)
+    stop.abort()
+  }
+  const feed = clientOf(() => refusal('RATE_LIMITED', 429)).databases.changes(
+    {},
+    { follow: true, signal: stop.signal, onRetry },
+  )
+  await expect(all(feed)).rejects.toMatchObject({ code: 'CANCELLED' })
+  expect(codes).toEqual(['RATE_LIMITED'])
 })

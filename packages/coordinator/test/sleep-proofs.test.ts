@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals'
+import { voteOnSleep } from '../src/core/replica/sleep-proofs.js'
 import { isA, LocalCluster, type LocalNode } from './support/local-cluster.js'
 
 const NODES = ['NodeA', 'NodeB', 'NodeC']
@@ -64,6 +65,19 @@ const answerTo = (peerId: string, askId: string): number | 'none' | undefined =>
   return answer?.ok && 'proof' in answer ? (answer.proof?.run ?? 'none') : undefined
 }
 const proof = (peerId: string): number | 'none' | undefined => answerTo(peerId, ask(peerId))
+
+test('in a proof of many replicas, a node votes only for a voter with its whole log, in a run that it has ended too', () => {
+  const vote = (over: object, from = 'NodeA'): string | undefined => {
+    const { lastTerm, lastIndex } = node('NodeB').raft
+    const question = { name: NAME, clusterId: clusterId(), run: 1, lastTerm, lastIndex, ...over }
+    return voteOnSleep(node('NodeB').core.parts.replicas.inspect(NAME), from, question)
+  }
+  expect(vote({})).toBeUndefined()
+  sleep()
+  expect(vote({})).toMatch(/^NodeB/)
+  const refused = [{ lastIndex: node('NodeB').raft.lastIndex - 1 }, { run: 2 }, { clusterId: 'f'.repeat(32) }]
+  expect([...refused.map((over) => vote(over)), vote({}, 'NodeD')].filter(Boolean)).toEqual([])
+})
 
 describe('the file of a replica that sleeps holds everything', () => {
   test('when a majority sleeps with it, in one round, and nobody starts for the question', () => {
