@@ -356,6 +356,9 @@ importers:
       '@modelcontextprotocol/server':
         specifier: 'catalog:'
         version: 2.6.0
+      '@photostructure/sqlite':
+        specifier: 'catalog:'
+        version: 2.6.0
       '@swc/core':
         specifier: 'catalog:'
         version: 1.16.22

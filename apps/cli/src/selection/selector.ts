@@ -53,3 +53,17 @@ export const filtersOf = ({
 
 /** Whether a command line selects databases by filters. */
 export const hasFilters = (options: SelectorOptions): boolean => Object.keys(selectorOf(options)).length > 0
+
+/** Writes filters as options, in a fixed order. Two selections are the same if their texts are. */
+export const describeSelection = ({ match = [], exclude = [], copies, labels = {}, prefix }: ListFilters): string => {
+  const each = (option: string, values: readonly string[]): readonly string[] =>
+    [...new Set(values)].sort().map((value) => `--${option} '${value.replaceAll("'", "'\\''")}'`)
+  const pairs = Object.entries(labels).map((label) => label.join('='))
+  return [
+    ...each('match', match),
+    ...each('exclude', exclude),
+    ...(copies === true ? ['--copies'] : []),
+    ...each('label', pairs),
+    ...each('prefix', prefix === undefined ? [] : [prefix]),
+  ].join(' ')
+}

@@ -32,18 +32,69 @@ export const withTargets = async <T>(
       },
     )
   }
+  return await connect(names, init, async (client, own) =>
+    task(
+      client,
+      names.length === 0 ? await select(client, own.filters) : [...new Set(own.names.map(checkDatabaseName))],
+      own.filters,
+    ),
+  )
+}
+
+/** The databases that a command follows over time. */
+export interface Selection {
+  readonly client: Client
+  readonly app: string
+  /** The filters without the app prefix. */
+  readonly filters: ListFilters
+  /**
+   * Looks for mistakes in the filters. It lists all names, so call it only in a first run. Later, a selection may also be empty.
+   * @throws DbClusterError `DATABASE_NOT_FOUND`, `INVALID_REQUEST`, as {@link withTargets} does
+   */
+  check(): Promise<void>
+}
+
+/**
+ * Connects, and runs `task` on a selection without listing its databases. No filter means `--match '*'`.
+ * @throws DbClusterError `INVALID_REQUEST`, and the errors of `withDatabase`
+ */
+export const withSelection = <T>(init: Init, task: (selection: Selection) => Promise<T>): Promise<T> => {
+  const isAll = !hasFilters(init)
+  return connect([], isAll ? { ...init, match: ['*'] } : init, async (client, { filters, app }) =>
+    task({
+      client,
+      filters,
+      app: app ?? (await client.whoami()).app,
+      check: async () => {
+        if (!isAll) return void (await select(client, filters))
+        // An application without databases is no mistake.
+        const list = (wider: ListFilters) => namesOf(client, wider)
+        await noteCopies(filters, list, await list(filters))
+      },
+    }),
+  )
+}
+
+interface OwnNames {
+  /** Undefined if only the credential names the app. */
+  readonly app: string | undefined
+  readonly names: readonly string[]
+  readonly filters: ListFilters
+}
+
+const connect = async <T>(
+  names: readonly string[],
+  init: Init,
+  task: (client: Client, own: OwnNames) => Promise<T>,
+): Promise<T> => {
   // Refuse an empty prefix, because it would select every database. It may come from an unset variable in a script.
   if (init.prefix === '')
     throw new DbClusterError('INVALID_REQUEST', '--prefix is empty', { hint: "to select all, write --match '*'" })
   const given = { names, filters: selectorOf(init) }
   const isAppKnown = init.url !== undefined || init.app !== undefined
   const { app, dataDir, ...own } = isAppKnown ? { ...init, ...given } : await findApp(given, init)
-  return await withDatabase('', { ...init, app, dataDir }, async ({ client }) =>
-    task(
-      client,
-      names.length === 0 ? await select(client, own.filters) : [...new Set(own.names.map(checkDatabaseName))],
-      own.filters,
-    ),
+  return await withDatabase('', { ...init, app, dataDir }, ({ client }) =>
+    task(client, { app, names: own.names, filters: own.filters }),
   )
 }
 

@@ -4,6 +4,8 @@ import { withOperatorLine } from '../../connection/operator-line.js'
 import { integerOption, nodeOption } from '../../terminal/options.js'
 import { addBehindCommand } from './behind.js'
 import { addBranchCommand } from './branch.js'
+import { addChangesCommand } from './changes.js'
+import { addCollectCommand } from './collect.js'
 import { addCreateCommand } from './create.js'
 import { addDeleteCommand } from './delete.js'
 import { addDiffCommand } from './diff.js'
@@ -31,6 +33,8 @@ export const addDbCommand = (program: Command, environment: ProcessInit): void =
 
   addShellCommand(db, environment)
   addQueryCommand(db, environment)
+  addCollectCommand(db, environment)
+  addChangesCommand(db, environment)
   addCreateCommand(db, environment)
   addWatchCommand(db, environment)
   addFileCommands(db, environment)
