@@ -111,7 +111,7 @@ export class Selection {
     const { limit = Number.POSITIVE_INFINITY } = this.#request
     const found: DatabaseRecord[] = []
     let after = this.#request.cursor ?? ''
-    for (let size = Math.min(limit + 1, SLICE); ; size = SLICE) {
+    for (let size = Math.min(limit, SLICE) + 1; ; size = SLICE) {
       const slice = this.#slice(source, this.#start, { after, limit: size })
       for (const copy of slice.filter((record) => this.#mayLeaveOut(record))) await this.#decide(source, copy)
       for (const record of slice)
@@ -196,7 +196,10 @@ export class Selection {
   }
 }
 
-const isCopy = (record: DatabaseRecord): boolean => settingsOf(record).labels[RESTORED_LABEL] !== undefined
+/** A list tests each record, so it first looks for the label's entry. That is much cheaper than the settings. */
+const isCopy = (record: DatabaseRecord): boolean =>
+  record.settings?.entries.some(({ key }) => key.endsWith(RESTORED_LABEL)) === true &&
+  settingsOf(record).labels[RESTORED_LABEL] !== undefined
 const appPrefixOf = ({ name }: DatabaseRecord): string => name.slice(0, name.indexOf('_') + 1)
 const keyOf = (record: DatabaseRecord, pattern: string): string => appPrefixOf(record) + pattern
 const headOf = (pattern: string): string => pattern.split(/[*?]/, 1)[0] ?? ''

@@ -1,7 +1,9 @@
+import { execFile } from 'node:child_process'
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { promisify } from 'node:util'
 import { createClient } from '@dbcluster/client'
-import { eventually } from '@dbcluster/testkit'
+import { appProgram, eventually } from '@dbcluster/testkit'
 import { DatabaseSync } from '@photostructure/sqlite'
 import { nameOf, signUpAll, write, writeToSome } from './customers/databases.js'
 import { type Run, resumable } from './customers/run.js'
@@ -16,12 +18,12 @@ const TARGETS = { query: 3, collect: 0.1, share: 0.5 } as const
 /** The other app's connections, and how long each of its turns lasts. */
 const OTHER = { lanes: 8, turnMs: 3_000 } as const
 
-const allAsleep = async ({ network }: Run): Promise<void> => {
+const allAsleep = async ({ network, journal }: Run): Promise<void> => {
   const client = network.client(network.node(0))
   await eventually('all databases sleep', async () => {
-    const awake = await client.databases.list({ status: 'active' })
-    for (const name of awake) await (await client.database(name, { open: false })).hibernate()
-    return awake.length === 0
+    for (const name of await client.databases.list({ status: 'active' }))
+      await (await client.database(name, { open: false })).hibernate()
+    return (await client.databases.list({ status: 'hibernating', ...FILTERS })).length === journal.customers
   })
 }
 
@@ -68,22 +70,22 @@ const query = async (run: Run): Promise<void> => {
 }
 
 const collect = async (run: Run): Promise<void> => {
-  const { directory, network, journal, signal } = run
+  const { directory, network, journal } = run
   const [file, client] = [join(directory, 'all.sqlite'), network.client(network.node(0))]
-  const words = ['db', 'collect', '--app', 'demo', '--match', 'customer-*', '--into', file, SQL]
+  const words = ['collect', '--match', 'customer-*', '--into', file, SQL]
   const [first, second, start] = [new Samples(), new Samples(), new Samples()]
   for (let round = 0; round < ROUNDS; round++) {
     rmSync(file, { force: true })
-    await timed(first, () => network.command(words, signal))
+    await timed(first, () => command(run, words))
     for (let at = 0; at < CHANGES; at++)
       await write(client, nameOf(Math.floor((at * journal.customers) / CHANGES)), journal)
     await allAsleep(run)
-    await timed(second, () => network.command(words, signal))
-    await timed(start, () => network.command('db list --app demo --match template', signal))
+    await timed(second, () => command(run, words))
+    await timed(start, () => command(run, ['query', '--match', 'template', SQL]))
     checkFile(run, file)
   }
   noteRatio(run, `a collect after ${CHANGES} changes, to the first`, [second, first], TARGETS.collect)
-  journal.note('a command that lists one database', `${start.percentile(0.5).toFixed(0)} ms`)
+  journal.note('a command that reads one database', `${start.percentile(0.5).toFixed(0)} ms`)
 }
 
 const checkFile = ({ journal }: Run, path: string): void => {
@@ -121,7 +123,7 @@ const share = async (run: Run): Promise<void> => {
     await turn(alone)
     let isOver = false
     const queries = async (): Promise<void> => {
-      while (!isOver) await network.command(['db', 'query', '--app', 'demo', '--match', 'customer-*', SQL])
+      while (!isOver) await command(run, ['query', '--match', 'customer-*', SQL])
     }
     const end = (): void => {
       isOver = true
@@ -133,6 +135,14 @@ const share = async (run: Run): Promise<void> => {
   journal.note("another app's requests beside queries, to alone", `${ratio.toFixed(2)}; target ≥ ${TARGETS.share}`)
   journal.note('its 99th percentile, beside and alone', `${slowest} ms`)
 }
+
+/** Runs `dbcluster db …` over HTTP, with the key of the app. @throws Error unless it exits with 0 */
+const command = ({ network, signal }: Run, words: readonly string[]): Promise<unknown> =>
+  promisify(execFile)(process.execPath, [appProgram('cli'), 'db', ...words, '--url', network.node(0).url], {
+    env: { DBCLUSTER_API_KEY: network.key },
+    maxBuffer: Number.POSITIVE_INFINITY,
+    signal,
+  })
 
 const noteRatio = ({ journal }: Run, title: string, samples: readonly Samples[], target: number): void => {
   const [value = 0, base = 0] = samples.map((one) => one.percentile(0.5))

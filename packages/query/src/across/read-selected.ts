@@ -8,11 +8,11 @@ import {
   toErrorBody,
 } from '@dbcluster/protocol'
 import type { SleeperShare } from '@dbcluster/protocol/internal'
-import { damageError, type RequestContext } from '@dbcluster/replica'
+import type { RequestContext } from '@dbcluster/replica'
 import type { QueryNode } from '../server/components.js'
 import { inOrder } from './in-order.js'
 import { bytesOf, type Outcome } from './outcome.js'
-import { type Found, sleepingHolders } from './sleepers.js'
+import type { Found } from './sleepers.js'
 
 /** After this much, a page takes no further database. */
 const PAGE = { ms: 1_000, bytes: 4 * 1024 * 1024 } as const
@@ -98,15 +98,15 @@ const readShares = async (
 
 /** Gives each sleeping database to one node. That is the same node each time, which remembers the version of its file. */
 const divide = (
-  { network, reserved }: QueryNode,
+  { network, reserved, sleepers }: QueryNode,
   targets: readonly Target[],
 ): ReadonlyMap<string, readonly number[]> => {
   const heard = network.connectedPeers().filter((peerId) => network.health(peerId).silent !== true)
   const usable = new Set([network.peerId, ...heard])
   const shares = new Map<string, number[]>()
   for (const [at, { record }] of targets.entries()) {
-    if (reserved.has(record.name) || damageError(record) !== undefined) continue
-    const holders = sleepingHolders(record).filter((peerId) => usable.has(peerId))
+    if (reserved.has(record.name)) continue
+    const holders = sleepers.holdersOf(record).filter((peerId) => usable.has(peerId))
     const peerId = holders[Number.parseInt(record.decree.clusterId.slice(0, 6), 16) % holders.length]
     if (peerId !== undefined && !shares.get(peerId)?.push(at)) shares.set(peerId, [at])
   }

@@ -13,6 +13,7 @@ import { SLEEPERS_PROTOCOL, SleeperRequestSchema, type SleeperShare } from '@dbc
 import {
   checkStatements,
   type DatabaseComponents,
+  damageError,
   holdersOf,
   type ReadRequest,
   type Sleeper,
@@ -32,27 +33,24 @@ const ANSWER_WITHIN_MS = 1_000
 /** What a node has found of one database. `true`: it is still at the caller's position. `false`: it needs an ordinary read. */
 export type Found = Outcome | boolean
 
-/** The nodes that have stopped in the last run that a record knows. None if a replica is awake in that run. */
-export const sleepingHolders = (record: DatabaseRecord): readonly string[] => {
-  const states = holdersOf(record).flatMap((peerId) => {
-    const state = record.replicas[peerId]?.value
-    return state?.clusterId === record.decree.clusterId ? { peerId, run: state.run ?? 1, status: state.status } : []
-  })
-  const lastRun = Math.max(...states.map(({ run }) => run))
-  const stopped = states.filter(({ run, status }) => run === lastRun && status === 'stopped')
-  // A node that has died still reports its replica as awake. With the others asleep, no majority is left in that run.
-  return stopped.length >= holdersOf(record).length / 2 ? stopped.map(({ peerId }) => peerId) : []
-}
-
 /** Reads many sleeping databases, each from a file of the node that holds it. DESIGN.md has the whole way. */
 export class Sleepers {
   readonly #node: DatabaseComponents
   readonly #files: StoppedFiles
+  /** A feed visits the same records every second. */
+  readonly #holders = new WeakMap<DatabaseRecord, readonly string[]>()
   readonly #requests = createChecker(SleeperRequestSchema)
 
   constructor(node: DatabaseComponents) {
     this.#node = node
     this.#files = new StoppedFiles(node)
+  }
+
+  /** The nodes that have stopped in the last run that a record knows. None if the database is awake or damaged. */
+  holdersOf(record: DatabaseRecord): readonly string[] {
+    const holders = this.#holders.get(record) ?? sleepingHolders(record)
+    this.#holders.set(record, holders)
+    return holders
   }
 
   /** Lets a node read its share. @returns what it has found of the first databases. The others were beyond its budget */
@@ -115,7 +113,7 @@ export class Sleepers {
     const { coordinator, network } = this.#node
     const [record, stopped] = [coordinator.database(name), coordinator.certainStop(name)]
     if (record === undefined || stopped === undefined || stopped.clusterId !== clusterId) return undefined
-    return sleepingHolders(record).includes(network.peerId) ? { record, stopped } : undefined
+    return this.holdersOf(record).includes(network.peerId) ? { record, stopped } : undefined
   }
 
   /** @returns undefined after any failure. The databases then get ordinary reads, which report their errors */
@@ -131,6 +129,18 @@ export class Sleepers {
       .then((response) => decodeMessage(response) as T)
       .catch(() => undefined)
   }
+}
+
+const sleepingHolders = (record: DatabaseRecord): readonly string[] => {
+  if (damageError(record) !== undefined) return []
+  const states = holdersOf(record).flatMap((peerId) => {
+    const state = record.replicas[peerId]?.value
+    return state?.clusterId === record.decree.clusterId ? { peerId, run: state.run ?? 1, status: state.status } : []
+  })
+  const lastRun = Math.max(...states.map(({ run }) => run))
+  const stopped = states.filter(({ run, status }) => run === lastRun && status === 'stopped')
+  // A node that has died still reports its replica as awake. With the others asleep, no majority is left in that run.
+  return stopped.length >= holdersOf(record).length / 2 ? stopped.map(({ peerId }) => peerId) : []
 }
 
 /** Any other failure, such as a large or slow result, is left to an ordinary read with its higher limits. */

@@ -164,13 +164,8 @@ export class Network implements AsyncDisposable {
   }
 
   /** Runs `dbcluster` as the operator of the first node. @returns its output @throws Error unless it exits with 0 */
-  async command(words: string | readonly string[], signal?: AbortSignal): Promise<string> {
-    const args = [
-      appProgram('cli'),
-      ...(typeof words === 'string' ? words.split(' ') : words),
-      '--data-dir',
-      this.node(0).dataDir,
-    ]
+  async command(words: string, signal?: AbortSignal): Promise<string> {
+    const args = [appProgram('cli'), ...words.split(' '), '--data-dir', this.node(0).dataDir]
     const options = { cwd: this.#directory, env: { NO_COLOR: '1' }, maxBuffer: OUTPUT_MAX_BYTES, signal }
     return (await promisify(execFile)(process.execPath, args, options)).stdout
   }
