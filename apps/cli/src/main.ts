@@ -1,24 +1,8 @@
 #!/usr/bin/env node
 import { fileURLToPath } from 'node:url'
 import { Command, CommanderError } from 'commander'
-import { addBackupCommand } from './commands/backup/backup.js'
-import { addCapacityCommand } from './commands/capacity/capacity.js'
-import { addConfigCommand } from './commands/config.js'
-import { addDashboardCommand } from './commands/dashboard.js'
-import { addDbCommand } from './commands/db/db.js'
-import { addDevCommand } from './commands/dev.js'
-import { addDoctorCommand } from './commands/doctor/doctor.js'
-import { addJobsCommand } from './commands/jobs.js'
-import { addKeysCommand } from './commands/keys/keys.js'
-import { addMcpCommand } from './commands/mcp.js'
-import { addMigrateCommand } from './commands/migrate/migrate.js'
-import { addNetworkCommand } from './commands/network.js'
-import { addNodeCommand } from './commands/node/node.js'
-import { addRqliteCommand } from './commands/rqlite.js'
-import { addScrubCommand } from './commands/scrub.js'
-import { addSetupCommands } from './commands/setup.js'
-import { addStatusCommand } from './commands/status.js'
-import { addTopCommand } from './commands/top/top.js'
+import { addChangesCommand } from './commands/db/changes.js'
+import { addCollectCommand } from './commands/db/collect.js'
 import { systemConfigOf } from './connection/system-paths.js'
 import { exitWithoutProbes, useDefaultUrl } from './connection/urls.js'
 import { clustersFolderOf } from './dev/running-clusters.js'
@@ -45,24 +29,16 @@ const program = new Command('dbcluster')
   .version(VERSION)
   .showHelpAfterError('(--help lists commands and options)')
 
-addDevCommand(program, environment, programs.node)
-addSetupCommands(program, { ...environment, programs })
-addRqliteCommand(program, directory)
-addDashboardCommand(program, environment)
-addKeysCommand(program, environment)
-addConfigCommand(program, directory)
-addDoctorCommand(program, directory)
-addStatusCommand(program, environment)
-addNodeCommand(program, environment)
-addNetworkCommand(program, environment)
-addCapacityCommand(program, environment)
-addScrubCommand(program, environment)
-addBackupCommand(program, environment)
-addDbCommand(program, environment)
-addJobsCommand(program, environment)
-addMigrateCommand(program, environment)
-addTopCommand(program, environment)
-addMcpCommand(program, environment)
+const [group, name] = process.argv.slice(2)
+// Scripts repeat these two commands, and a run without changes is short. Loading all other commands would be a large part of it.
+if (group === 'db' && (name === 'collect' || name === 'changes')) {
+  const db = program.command('db')
+  addCollectCommand(db, environment)
+  addChangesCommand(db, environment)
+} else {
+  const { addCommands } = await import('./commands/all.js')
+  addCommands(program, environment, programs)
+}
 useDefaultUrl(program, process.env.DBCLUSTER_URL)
 const onEnded = exitWithoutProbes(program)
 

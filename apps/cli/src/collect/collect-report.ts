@@ -3,7 +3,7 @@ import type { DbClusterError } from '@dbcluster/protocol'
 import { PassReport } from '../selection/pass-report.js'
 import { listed } from '../terminal/listed.js'
 import type { Screen } from '../terminal/screen.js'
-import { formatCount } from '../terminal/units.js'
+import { formatCount, formatInteger } from '../terminal/units.js'
 import type { CollectObserver, CollectOutcome, Pass } from './collect.js'
 import type { NewColumns } from './collected-file.js'
 
@@ -40,9 +40,9 @@ export class CollectReport implements CollectObserver {
     this.#last = pass
     if (isSame) return
     const counts = [
-      `${read.toLocaleString('en')} read`,
-      ...(removed > 0 ? [`${removed.toLocaleString('en')} removed`] : []),
-      ...(failures.length > 0 ? [`${failures.length.toLocaleString('en')} failed`] : []),
+      `${formatInteger(read)} read`,
+      ...(removed > 0 ? [`${formatInteger(removed)} removed`] : []),
+      ...(failures.length > 0 ? [`${formatInteger(failures.length)} failed`] : []),
     ]
     this.#stdout.write(`${this.#name}: ${formatCount(total, 'database')}, ${counts.join(', ')}\n`)
   }
@@ -68,7 +68,7 @@ export class CollectReport implements CollectObserver {
     if (isInterrupted) {
       say(`${this.#name} is incomplete: stopped before all databases were read. Run the command again to continue`)
     } else if (failures.length > 0) {
-      const count = `${failures.length.toLocaleString('en')} of ${formatCount(total, 'database')}`
+      const count = `${formatInteger(failures.length)} of ${formatCount(total, 'database')}`
       say(`${this.#name} is incomplete: ${count} failed. Its table dbcluster_errors lists them`)
       const hints = failures.map(({ kind, code }) => (kind === 'columns' ? COLUMNS_HINT : this.#hints.get(code)))
       for (const hint of new Set(hints)) if (hint !== undefined) say(`What to do: ${hint}`)

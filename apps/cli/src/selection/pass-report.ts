@@ -1,7 +1,7 @@
 import { ProgressLine } from '../terminal/progress-line.js'
 import type { Screen } from '../terminal/screen.js'
 import { withoutControls } from '../terminal/text-width.js'
-import { formatCount } from '../terminal/units.js'
+import { formatCount, formatInteger } from '../terminal/units.js'
 
 /** A database that failed. */
 export interface FailedDatabase {
@@ -39,7 +39,7 @@ export class PassReport {
   progress({ done, total, isLast }: { readonly done: number; readonly total: number; readonly isLast: boolean }): void {
     if (this.#isRetrying) this.say('The nodes answer again')
     this.#isRetrying = false
-    const text = `${done.toLocaleString('en')} of ${formatCount(total, 'database')}`
+    const text = `${formatInteger(done)} of ${formatCount(total, 'database')}`
     const nowMs = this.#now()
     this.#dueAtMs ??= nowMs + (this.#screen.isTTY ? QUIET_PASS_MS : LOG_EVERY_MS)
     if (nowMs >= this.#dueAtMs) this.#line.show(text)

@@ -12,9 +12,12 @@ export const formatBytes = (bytes: number): string => {
   return `${value < 10 && power > 0 ? value.toFixed(1) : Math.round(value)} ${SIZES[power]}`
 }
 
+/** Formats a whole number, such as `200,000`. The first call of `toLocaleString` would take 20 ms to load its locale. */
+export const formatInteger = (count: number): string => String(count).replace(/\B(?=(\d{3})+$)/g, ',')
+
 /** Formats a count with its noun, such as `1 row` or `200,000 rows`. */
 export const formatCount = (count: number, what: string): string =>
-  `${count.toLocaleString('en')} ${what}${count === 1 ? '' : 's'}`
+  `${formatInteger(count)} ${what}${count === 1 ? '' : 's'}`
 
 /** Formats the time since an event, such as `12 s ago`. */
 export const formatAge = (ms: number): string => {
