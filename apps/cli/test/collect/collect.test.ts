@@ -174,7 +174,8 @@ describe('other columns', () => {
 
 describe('a deleted database', () => {
   test('leaves no byte, although SQLite has moved its rows between pages', async () => {
-    let state = 1
+    // With this seed, `secure_delete` alone leaves a copy of a row.
+    let state = 8
     const below = (limit: number): number => {
       state = (state * 48_271) % 2_147_483_647
       return state % limit

@@ -18,8 +18,8 @@ const start = ({ directory, variables }: CommandInit, [command = '', ...args]: r
     stdio: 'pipe',
   })
 
-/** Runs the `dbcluster` command as a script does, with a text as its standard input. */
-export const runCommand = async (init: CommandInit, args: readonly string[], input = '') => {
+/** Starts the `dbcluster` command as a script does, with a text as its standard input. `output` grows while it runs. */
+export const startCommand = (init: CommandInit, args: readonly string[], input = '') => {
   const child = start(init, [process.execPath, init.program ?? appProgram('cli'), ...args])
   const output = { stdout: '', stderr: '' }
   for (const name of ['stdout', 'stderr'] as const) {
@@ -28,9 +28,18 @@ export const runCommand = async (init: CommandInit, args: readonly string[], inp
     })
   }
   child.stdin?.end(input)
-  const [code, signal] = (await once(child, 'close')) as [number | null, string | null]
-  return { code: code ?? signal, ...output }
+  const closed = once(child, 'close') as Promise<[number | null, string | null]>
+  const ended = closed.then(([code, signal]) => ({ code: code ?? signal, ...output }))
+  const stop = (signal: NodeJS.Signals) => {
+    child.kill(signal)
+    return ended
+  }
+  return { output, ended, stop }
 }
+
+/** Runs the command to its end. */
+export const runCommand = (init: CommandInit, args: readonly string[], input = '') =>
+  startCommand(init, args, input).ended
 
 /** The `dbcluster` command in a real terminal, which `script` makes. */
 export class CommandTerminal {
