@@ -1,7 +1,15 @@
 import type { Client, HistoryEntry } from '@dbcluster/client'
 import { expect, test } from '@jest/globals'
 import { migrationIn, plainRowEdit } from '../src/pages/database/history/plain-forms.js'
-import { type Found, ROWS_MAX, readMany } from '../src/pages/fleet/read-many.js'
+import {
+  BYTES_MAX,
+  FAILURES_MAX,
+  type Found,
+  nothingFound,
+  ROWS_MAX,
+  readMany,
+  totalOf,
+} from '../src/pages/fleet/read-many.js'
 
 const write = (sql: string, over: Partial<HistoryEntry> = {}): HistoryEntry => ({
   position: '1.0.5',
@@ -62,25 +70,70 @@ test.each<readonly [string, Partial<HistoryEntry>, string | undefined]>([
   expect(plainRowEdit(write(sql, over))).toBe(plain)
 })
 
-const readFrom = async (names: readonly string[], answers: readonly object[]): Promise<Found | undefined> => {
-  const databases = { query: () => answers } as unknown as Client['databases']
-  const chosen = { filters: {}, names, templates: [], copies: [] }
-  let last: Found | undefined
-  for await (const found of readMany(databases, { chosen, sql: '' }, new AbortController().signal)) last = found
+interface Answer {
+  readonly database: string
+}
+
+/** Reads as the SDK would give the answers: those after the position. An error among them is thrown. */
+const readFrom = async (from: Found, answers: readonly Answer[]): Promise<Found> => {
+  function* query(_filters: unknown, _sql: string, { after = '' }): Generator<Answer> {
+    for (const one of answers.filter(({ database }) => database > after)) {
+      if (one instanceof Error) throw one
+      yield one
+    }
+  }
+  const databases = { query } as unknown as Client['databases']
+  let last = from
+  try {
+    for await (const found of readMany(databases, from, new AbortController().signal)) last = found
+  } catch (error) {
+    if (!answers.includes(error as Answer)) throw error
+  }
   return last
 }
-const answer = (database: string, column = 'n', rows = 1) => ({
+const begin = (count: number, copies: readonly string[] = []): Found =>
+  nothingFound('', { filters: {}, count, templates: [], copies })
+const answer = (database: string, column = 'n', values: readonly unknown[][] = [[1]]) => ({
   database,
   columns: [column],
-  values: Array(rows).fill([1]),
+  values,
 })
 
 test('a query over many counts a database as read only if the result has its rows', async () => {
-  expect(await readFrom(['a', 'gone', 'other'], [answer('a'), answer('copy'), answer('other', 'm')])).toMatchObject({
+  const found = await readFrom(begin(3, ['copy']), [answer('a'), answer('copy'), answer('other', 'm')])
+  expect(found).toMatchObject({
+    state: 'done',
     read: 1,
     values: [['a', 1]],
-    failures: [{ database: 'other' }, { database: 'gone' }],
+    failures: [{ database: 'other', reason: 'Its result has other columns.' }],
   })
-  const full = await readFrom(['a', 'b'], [answer('a', 'n', ROWS_MAX), answer('b')])
-  expect([full?.read, full?.failures]).toEqual([1, []])
+  // The third was deleted meanwhile.
+  expect(totalOf(found)).toBe(2)
+})
+
+test('a query over many continues after an interruption, and has each database once', async () => {
+  const lost = Object.assign(new Error('the node is gone'), { database: 'c' })
+  const first = await readFrom(begin(3), [answer('a'), answer('b', 'm'), lost])
+  expect(first).toMatchObject({ state: 'open', after: 'b' })
+  const all = await readFrom(first, [answer('a'), answer('b', 'm'), answer('c')])
+  expect(all).toMatchObject({ state: 'done', read: 2, failed: 1, dropped: 0 })
+  expect(all.values.map(([database]) => database)).toEqual(['a', 'c'])
+})
+
+test.each([
+  ['rows', () => Array(ROWS_MAX).fill([1])],
+  ['bytes', () => Array(64).fill([new Uint8Array(BYTES_MAX / 64)])],
+])('a query over many pauses at its limit of %s, and continues with an empty result', async (_, values) => {
+  const answers = [answer('a', 'n', values()), answer('b')]
+  const full = await readFrom(begin(2), answers)
+  expect([full.state, full.read, full.failed]).toEqual(['full', 1, 0])
+  expect(await readFrom(full, answers)).toMatchObject({ state: 'done', read: 2, dropped: 1, values: [['b', 1]] })
+  expect((await readFrom(begin(1), answers.slice(0, 1))).state).toBe('done')
+})
+
+test('a query over many lists only the first failures, and counts all', async () => {
+  const error = new Error('no such table')
+  const answers = Array.from({ length: FAILURES_MAX + 5 }, (_, at) => ({ database: `d${at}`, error }))
+  const { failures, failed } = await readFrom(begin(answers.length), answers)
+  expect([failures.length, failed]).toEqual([FAILURES_MAX, FAILURES_MAX + 5])
 })

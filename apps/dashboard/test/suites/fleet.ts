@@ -92,13 +92,22 @@ export const fleet = ({ client, url, keyOfOtherApp, openTab, openAsOperator }: S
       expect(await tab.cells()).toEqual([['crm-ada', HTML, 'NULL']])
       await tab.checkNarrow('query-many')
 
-      // The last database never answers.
-      await tab.page.route('**/query', (route) => route.request().postData()?.includes('crm-model') || route.continue())
+      // Each page has three databases, and the second page is never answered.
+      await tab.page.route('**/v1/databases/query', async (route) => {
+        const body = route.request().postDataJSON()
+        if (body.after === undefined) await route.continue({ postData: { ...body, limit: 3 } })
+      })
       await tab.press('Shift+Tab', 'Space', 'Tab', 'Tab', 'Enter')
       await tab.shows('1 of 4 databases read, 2 failed.')
       await tab.press('Tab', 'Enter')
       await tab.shows('The query was stopped with 1 database to go.')
       expect(await tab.page.getByRole('alert').count()).toBe(0)
+      await tab.page.unroute('**/v1/databases/query')
+      expect(await tab.focused()).toBe('Continue')
+      await tab.press('Enter')
+      await tab.shows('2 of 4 databases read, 2 failed.')
+      await tab.shows('2 rows')
+      expect((await tab.cells()).map(([database]) => database)).toEqual(['crm-ada', 'crm-model'])
       await tab.runSql('DELETE FROM notes')
       await tab.page.getByRole('alert').waitFor()
     })

@@ -5,16 +5,17 @@ import { Notice } from '../../ui/page.js'
 import { Pager, Table } from '../../ui/table.js'
 import { Result } from '../database/sql/results.js'
 import { DatabaseLink } from '../names.js'
-import { type Found, ROWS_MAX } from './read-many.js'
+import { BYTES_MAX, type Found, ROWS_MAX, totalOf } from './read-many.js'
 
 const FAILURES_PER_PAGE = 5
 const NAMES_SHOWN = 3
 
 /** `8 of 10 databases read, 2 failed.` */
-export const summarize = ({ chosen: { names }, read, failures }: Found): string => {
-  if (names.length === 0) return 'No database is selected.'
-  const failed = failures.length === 0 ? '' : `, ${formatNumber(failures.length)} failed`
-  return `${formatNumber(read)} of ${formatCount(names.length, 'database')} read${failed}.`
+export const summarize = (found: Found): string => {
+  const total = totalOf(found)
+  if (total === 0) return 'No database is selected.'
+  const failed = found.failed === 0 ? '' : `, ${formatNumber(found.failed)} failed`
+  return `${formatNumber(found.read)} of ${formatCount(total, 'database')} read${failed}.`
 }
 
 interface AnswersProps {
@@ -25,14 +26,14 @@ interface AnswersProps {
 
 /** The rows of a query over many databases, and each reason why it lacks some. */
 export const Answers = ({ app, found, isRunning }: AnswersProps): JSX.Element => {
-  const { sql, chosen, columns, values, failures, read } = found
-  const total = chosen.names.length
-  const left = total - read - failures.length
+  const { sql, chosen, columns, values, read, dropped, failed } = found
+  const total = totalOf(found)
+  const lacking = total - read + dropped
   return (
     <>
       {isRunning && (
         <div class="progress">
-          <progress aria-label="Progress" max={total} value={total - left} />
+          <progress aria-label="Progress" max={total} value={read + failed} />
         </div>
       )}
       {chosen.templates.length + chosen.copies.length > 0 && (
@@ -40,24 +41,26 @@ export const Answers = ({ app, found, isRunning }: AnswersProps): JSX.Element =>
           {leftOut('Templates', chosen.templates)} {leftOut('Branches and restored copies', chosen.copies)}
         </p>
       )}
-      {!isRunning && read < total && (
+      {!isRunning && lacking > 0 && (
         <Notice tone="warning">
-          <strong>The result lacks {formatCount(total - read, 'database')}.</strong>
-          {left > 0 && (
-            <p>
-              The query{' '}
-              {values.length >= ROWS_MAX ? `reached the limit of ${formatNumber(ROWS_MAX)} rows` : 'was stopped'} with{' '}
-              {formatCount(left, 'database')} to go.
-            </p>
-          )}
+          <strong>The result lacks {formatCount(lacking, 'database')}.</strong>
+          {dropped > 0 && <p>Earlier results had the rows of {formatCount(dropped, 'database')}.</p>}
+          {found.state !== 'done' && <p>{describePause(found)}</p>}
         </Notice>
       )}
-      {failures.length > 0 && <Failures app={app} found={found} />}
+      {failed > 0 && <Failures app={app} found={found} />}
       {!isRunning && columns && (
         <Result outcome={{ sql, columns: ['database', ...columns], values }} name="databases" />
       )}
     </>
   )
+}
+
+const describePause = (found: Found): string => {
+  const left = `${formatCount(totalOf(found) - found.read - found.failed, 'database')} to go`
+  if (found.state !== 'full') return `The query was stopped with ${left}.`
+  const limit = found.values.length >= ROWS_MAX ? `${formatNumber(ROWS_MAX)} rows` : `${BYTES_MAX / 2 ** 20} MiB`
+  return `The query reached the limit of ${limit} with ${left}. Continue replaces these rows with the next ones, so download them first.`
 }
 
 const leftOut = (what: string, names: readonly string[]): string => {
@@ -66,29 +69,36 @@ const leftOut = (what: string, names: readonly string[]): string => {
   return `${what} left out: ${names.slice(0, NAMES_SHOWN).join(', ')}${more}.`
 }
 
-const Failures = ({ app, found: { failures } }: Omit<AnswersProps, 'isRunning'>): JSX.Element => {
+const Failures = ({ app, found: { failures, failed } }: Omit<AnswersProps, 'isRunning'>): JSX.Element => {
   const [page, setPage] = useState(1)
   const rows = failures.slice((page - 1) * FAILURES_PER_PAGE, page * FAILURES_PER_PAGE)
   return (
-    <div class="card flush">
-      <Table
-        label="Failures"
-        rows={rows}
-        columns={[
-          { label: 'Failed in', cell: ({ database }) => <DatabaseLink to={{ app, database }} tab="sql" /> },
-          { label: 'Error', kind: 'grow statement', cell: ({ reason }) => reason },
-        ]}
-      />
-      {failures.length > FAILURES_PER_PAGE && (
-        <Pager
-          page={page}
-          size={FAILURES_PER_PAGE}
-          count={rows.length}
-          total={failures.length}
-          hasNext={page * FAILURES_PER_PAGE < failures.length}
-          onPage={setPage}
+    <>
+      <div class="card flush">
+        <Table
+          label="Failures"
+          rows={rows}
+          columns={[
+            { label: 'Failed in', cell: ({ database }) => <DatabaseLink to={{ app, database }} tab="sql" /> },
+            { label: 'Error', kind: 'grow statement', cell: ({ reason }) => reason },
+          ]}
         />
+        {failures.length > FAILURES_PER_PAGE && (
+          <Pager
+            page={page}
+            size={FAILURES_PER_PAGE}
+            count={rows.length}
+            total={failures.length}
+            hasNext={page * FAILURES_PER_PAGE < failures.length}
+            onPage={setPage}
+          />
+        )}
+      </div>
+      {failed > failures.length && (
+        <p class="dim">
+          The list has the first {formatNumber(failures.length)} of {formatNumber(failed)} failures.
+        </p>
       )}
-    </div>
+    </>
   )
 }

@@ -12,10 +12,11 @@ import { open } from '../database/open.js'
 import { useEditor } from '../database/sql/use-editor.js'
 import { filtersIn } from '../databases/search.js'
 import { Answers, summarize } from './answers.js'
+import { choose } from './choose.js'
 import { WithFirstApp } from './first-app.js'
-import { choose, type Found, readMany } from './read-many.js'
+import { type Found, nothingFound, readMany } from './read-many.js'
 
-/** Answers arrive by the hundred each second. The page shows them at this interval. */
+/** Answers arrive by the thousand each second. The page shows them at this interval. */
 const REDRAW_MS = 250
 
 /** Runs one read in each database that a search selects. It wakes none of them. */
@@ -54,19 +55,30 @@ const QueryMany = ({
     const { search, withAll } = typed
     const app = checkAppName(typed.app.trim())
     location.replace(hrefOf('query', { app: operator ? app : '', search, all: withAll ? 1 : '' }))
-    const { databases } = session.client(app)
-    const chosen = await choose(databases, filtersIn(search), { app, withAll, signal, onListed: setListed })
-    let latest: typeof last
-    const timer = setInterval(() => setLast(latest), REDRAW_MS)
+    const options = { app, withAll, signal, onListed: setListed }
+    await follow(
+      app,
+      nothingFound(sql, await choose(session.client(app).databases, filtersIn(search), options)),
+      signal,
+    )
+  }
+  const follow = async (app: string, from: Found, signal: AbortSignal): Promise<void> => {
+    let found = from
+    const draw = (): void => setLast((shown) => (shown?.found === found ? shown : { app, found }))
+    const timer = setInterval(draw, REDRAW_MS)
     try {
-      for await (const found of readMany(databases, { chosen, sql }, signal)) latest = { app, found }
+      for await (const next of readMany(session.client(app).databases, from, signal)) found = next
     } finally {
       clearInterval(timer)
-      setLast(latest)
+      draw()
     }
   }
-  const run = (): void =>
-    action.run((signal) => read(signal).catch((error: unknown) => signal.aborted || Promise.reject(error)))
+  const start = (work: (signal: AbortSignal) => Promise<void>): void =>
+    action.run((signal) => work(signal).catch((error: unknown) => signal.aborted || Promise.reject(error)))
+  const run = (): void => start(read)
+  // A query that has no position yet, such as a refused one, has nothing to continue from.
+  const paused = last?.found.state !== 'done' && last?.found.after !== undefined ? last : undefined
+  const resume = paused && ((): void => start((signal) => follow(paused.app, paused.found, signal)))
   // Completion offers the tables of the first database.
   const schema = useResource(
     async (current, signal) => {
@@ -108,9 +120,10 @@ const QueryMany = ({
             <Icon name="run" />
             Run
           </button>
-          {action.isRunning && (
-            <button type="button" onClick={action.cancel}>
-              Stop
+          {/* One button, so that it keeps the focus. */}
+          {(action.isRunning || resume) && (
+            <button type="button" onClick={action.isRunning ? action.cancel : resume}>
+              {action.isRunning ? 'Stop' : 'Continue'}
             </button>
           )}
           <span class="dim" role="status" aria-busy={action.isRunning}>

@@ -1,93 +1,96 @@
-import type { Client, ListFilters, SqlValue } from '@dbcluster/client'
-import { eachPage, LIMITS } from '@dbcluster/protocol/client'
+import type { Client, SqlValue } from '@dbcluster/client'
+import { LIMITS } from '@dbcluster/protocol/client'
 import { asSentence } from '../../format.js'
+import type { Chosen } from './choose.js'
 
-/** The query ends at the database with which it reaches this many rows. */
+/** The query pauses after the database with which the result reaches this many rows, or {@link BYTES_MAX}. */
 export const ROWS_MAX = 100_000
+/** The size of the values in a result, as {@link sizeOf} estimates it. */
+export const BYTES_MAX = 64 * 2 ** 20
+/** Further failures are only counted. */
+export const FAILURES_MAX = 1_000
 
-type Databases = Client['databases']
-
-/** The databases of one query. */
-export interface Chosen {
-  readonly filters: ListFilters
-  readonly names: readonly string[]
-  /** The templates that pass the filters, and are left out. */
-  readonly templates: readonly string[]
-  /** The branches and restored copies that pass the filters, and are left out. */
-  readonly copies: readonly string[]
-}
-
-interface ChooseOptions {
-  readonly app: string
-  readonly withAll: boolean
-  readonly signal: AbortSignal
-  /** Gets the number of databases so far, after each page. */
-  onListed(count: number): void
-}
-
-/** Lists the databases that pass the filters. Templates, branches and restored copies count only `withAll`. */
-export const choose = async (
-  databases: Databases,
-  filters: ListFilters,
-  { app, withAll, signal, onListed }: ChooseOptions,
-): Promise<Chosen> => {
-  if (withAll) return { filters, names: await databases.list({ ...filters, signal }), templates: [], copies: [] }
-  // Without the filters: they may select a template and none of its sign-ups.
-  const known = new Set((await databases.behind({ limit: 1, signal })).templates)
-  const [names, templates, copies]: [string[], string[], string[]] = [[], [], []]
-  // Without `app`, an operator gets the pages of all apps.
-  const request = { ...filters, app, limit: LIMITS.databasesPerPage }
-  for await (const page of eachPage((position) => databases.page({ ...request, ...position }, { signal }))) {
-    for (const { database, labels } of page.databases) {
-      if (known.has(database)) templates.push(database)
-      else if ((labels?.branch_of ?? labels?.restored_from) !== undefined) copies.push(database)
-      else names.push(database)
-    }
-    onListed(names.length)
-  }
-  return { filters, names, templates, copies }
-}
+const VALUE_BYTES = 16
 
 /** What the databases have answered so far. Each database is read, has failed, or is still to be read. */
 export interface Found {
   readonly sql: string
   readonly chosen: Chosen
+  /** `full`: the result has no room for the next database. `open`: the query runs, was stopped, or has failed. */
+  readonly state: 'open' | 'full' | 'done'
+  /** The last database that is read or has failed. The query continues after it. */
+  readonly after: string | undefined
   readonly columns: readonly string[] | undefined
   /** Each begins with the name of its database. */
   readonly values: readonly (readonly SqlValue[])[]
-  readonly failures: readonly { readonly database: string; readonly reason: string }[]
-  /** The number of databases whose rows are in `values`. */
+  readonly bytes: number
   readonly read: number
+  /** How many of the read databases had their rows in an earlier, full result. */
+  readonly dropped: number
+  readonly failed: number
+  /** The first {@link FAILURES_MAX}. */
+  readonly failures: readonly { readonly database: string; readonly reason: string }[]
 }
 
-/** Runs one read in each chosen database, and reports after each. The reports share their lists. It wakes no database. */
+const NO_ROWS = { values: [], bytes: 0 }
+
+/** A query before its first database. */
+export const nothingFound = (sql: string, chosen: Chosen): Found => ({
+  sql,
+  chosen,
+  state: 'open',
+  after: undefined,
+  columns: undefined,
+  ...NO_ROWS,
+  read: 0,
+  dropped: 0,
+  failed: 0,
+  failures: [],
+})
+
+/** The number of databases of the query. Until its end, that is an estimate, because databases come and go. */
+export const totalOf = ({ state, chosen, read, failed }: Found): number =>
+  state === 'done' ? read + failed : Math.max(chosen.count, read + failed + Number(state === 'full'))
+
+/**
+ * Lets the nodes run the read in the databases after `from.after`, and reports after each. The reports share their lists.
+ * If `from` is full, its rows are dropped. It wakes no database.
+ */
 export async function* readMany(
-  databases: Pick<Databases, 'query'>,
-  { chosen, sql }: Pick<Found, 'chosen' | 'sql'>,
+  databases: Pick<Client['databases'], 'query'>,
+  from: Found,
   signal: AbortSignal,
 ): AsyncGenerator<Found> {
-  const values: Found['values'][number][] = []
-  const failures: Found['failures'][number][] = []
-  let found: Found = { sql, chosen, columns: undefined, values, failures, read: 0 }
+  const { chosen, sql, after } = from
+  const kept = from.state === 'full' ? { ...from, ...NO_ROWS, dropped: from.read } : from
+  const values = [...kept.values]
+  const failures = [...kept.failures]
+  let found: Found = { ...kept, state: 'open', values, failures }
   yield found
-  const waiting = new Set(chosen.names)
-  if (waiting.size === 0) return
-  const exclude = [...chosen.templates, ...chosen.copies].slice(0, LIMITS.listPatterns)
+  const leftOut = new Set([...chosen.templates, ...chosen.copies])
+  const exclude = [...leftOut].slice(0, LIMITS.listPatterns)
   const filters = { ...chosen.filters, ...(exclude.length > 0 && { exclude }) }
-  for await (const one of databases.query(filters, sql, { signal })) {
+  for await (const one of databases.query(filters, sql, { after, signal })) {
     const { database } = one
-    // It is new, or `exclude` had no room for it.
-    if (!waiting.delete(database)) continue
-    if (one.error !== undefined) failures.push({ database, reason: asSentence(one.error.message) })
-    else if (JSON.stringify(one.columns) !== JSON.stringify(found.columns ?? one.columns))
-      failures.push({ database, reason: 'Its result has other columns.' })
-    else {
-      for (const row of one.values) values.push([database, ...row])
-      found = { ...found, columns: one.columns, read: found.read + 1 }
+    // `exclude` had no room for it.
+    if (leftOut.has(database)) continue
+    if (values.length >= ROWS_MAX || found.bytes >= BYTES_MAX) return yield { ...found, state: 'full' }
+    if (one.error === undefined && JSON.stringify(one.columns) === JSON.stringify(found.columns ?? one.columns)) {
+      let { bytes } = found
+      for (const row of one.values) {
+        values.push([database, ...row])
+        for (const value of row) bytes += sizeOf(value)
+      }
+      found = { ...found, after: database, columns: one.columns, bytes, read: found.read + 1 }
+    } else {
+      const reason = asSentence(one.error?.message ?? 'its result has other columns')
+      if (failures.length < FAILURES_MAX) failures.push({ database, reason })
+      found = { ...found, after: database, failed: found.failed + 1 }
     }
-    yield { ...found }
-    if (values.length >= ROWS_MAX) return
+    yield found
   }
-  for (const database of waiting) failures.push({ database, reason: 'It was deleted, or no longer matches.' })
-  yield { ...found }
+  yield { ...found, state: 'done' }
 }
+
+const sizeOf = (value: SqlValue): number =>
+  VALUE_BYTES + (typeof value === 'string' || value instanceof Uint8Array ? value.length : 0)

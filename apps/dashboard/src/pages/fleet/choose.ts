@@ -1,0 +1,49 @@
+import type { Client, ListFilters } from '@dbcluster/client'
+import { eachPage, LIMITS } from '@dbcluster/protocol/client'
+
+/** The databases of one query. */
+export interface Chosen {
+  readonly filters: ListFilters
+  /** The number of databases that pass the filters, and are not left out. */
+  readonly count: number
+  /** The templates that pass the filters, and are left out. */
+  readonly templates: readonly string[]
+  /** The branches and restored copies that pass the filters, and are left out. */
+  readonly copies: readonly string[]
+}
+
+interface ChooseOptions {
+  readonly app: string
+  readonly withAll: boolean
+  readonly signal: AbortSignal
+  /** Gets the number of databases so far, after each page. */
+  onListed(count: number): void
+}
+
+/** Counts the databases that pass the filters. Templates, branches and restored copies count only `withAll`. */
+export const choose = async (
+  databases: Client['databases'],
+  filters: ListFilters,
+  { app, withAll, signal, onListed }: ChooseOptions,
+): Promise<Chosen> => {
+  // Without `app`, an operator gets the pages of all apps.
+  const request = { ...filters, app, limit: LIMITS.databasesPerPage }
+  if (withAll) {
+    const { total } = await databases.page({ ...request, limit: 1 }, { signal })
+    return { filters, count: total, templates: [], copies: [] }
+  }
+  // Without the filters: they may select a template and none of its sign-ups.
+  const known = new Set((await databases.behind({ limit: 1, signal })).templates)
+  const [templates, copies]: [string[], string[]] = [[], []]
+  let count = 0
+  // No filter selects by the mere presence of a label, so the page looks at the labels itself.
+  for await (const page of eachPage((position) => databases.page({ ...request, ...position }, { signal }))) {
+    for (const { database, labels } of page.databases) {
+      if (known.has(database)) templates.push(database)
+      else if ((labels?.branch_of ?? labels?.restored_from) !== undefined) copies.push(database)
+      else count += 1
+    }
+    onListed(count)
+  }
+  return { filters, count, templates, copies }
+}
