@@ -2,6 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { eventually, inTurn, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { DatabaseSync } from '@photostructure/sqlite'
 import { chromium, type Page } from 'playwright-core'
 import { runCommand } from '../support/command.js'
 import { Example } from '../support/example.js'
@@ -109,6 +110,14 @@ test('customers, from the sign-up to the erasure, as the tutorial has it', async
     if (code !== 0) throw new Error(stderr)
     return stdout
   }
+  const countOpenTodos = async (): Promise<readonly string[]> => {
+    await dbcluster('db', 'collect', '--into', 'todos.db', '--match', 'team-*', 'SELECT title, done FROM todos')
+    const file = new DatabaseSync(join(example.directory, 'todos.db'))
+    const sql = 'SELECT title, count(DISTINCT database) FROM rows WHERE NOT done GROUP BY 1 ORDER BY 2 DESC, 1'
+    const rows = file.prepare(sql).all()
+    file.close()
+    return rows.map((row) => Object.values(row).join('|'))
+  }
   await cluster.settled()
   await dbcluster('db', 'create', 'template')
   await dbcluster('migrate', 'migrations', 'template')
@@ -150,6 +159,9 @@ test('customers, from the sign-up to the erasure, as the tutorial has it', async
       'team-acme|2|\n',
     )
     expect(await eventually('none is behind', () => example.runScript('report'))).toBe('up to date: 1\n')
+    await dbcluster('db', 'create', 'team-globex', '--from', 'template')
+    await dbcluster('db', 'shell', 'team-globex', "INSERT INTO todos (title) VALUES ('Buy <milk>'), ('Call Bob')")
+    expect(await countOpenTodos()).toEqual(['Add a to-do|2', 'Buy <milk>|2', 'Call Bob|1'])
     await dbcluster('db', 'branch', 'team-acme', 'support-case', '--no-wake')
 
     const [cookie] = await ann.context().cookies()
@@ -158,6 +170,7 @@ test('customers, from the sign-up to the erasure, as the tutorial has it', async
     await otherTab.getByRole('button', { name: 'Sign up' }).waitFor()
     await ann.getByText('All is erased.').waitFor()
     expect((await cluster.ask(0, { op: 'list' })).databases).not.toContain('support-case')
+    expect(await countOpenTodos()).toEqual(['Add a to-do|1', 'Buy <milk>|1', 'Call Bob|1'])
     expect(await todosOf(await signUp('acme'), 'Add a to-do')).toEqual(['Add a to-do'])
     expect((await fetch(`${url}token`, { headers: { cookie: `key=${cookie?.value}` } })).status).toBe(401)
   } finally {
