@@ -1,8 +1,6 @@
 import type { DatabaseRecord } from '@dbcluster/protocol'
 import { generationIn, isOfLife } from '@dbcluster/replica'
-import type { QueryNode } from '../server/components.js'
-
-type Node = Pick<QueryNode, 'coordinator' | 'network' | 'sleepers'>
+import type { AcrossComponents } from './components.js'
 
 /**
  * Finds which of the databases that a caller knows exist no more. This node may not have heard of a database yet, and after disks were
@@ -10,7 +8,7 @@ type Node = Pick<QueryNode, 'coordinator' | 'network' | 'sleepers'>
  * @param positions of databases that this node does not list, by internal name
  */
 export const findEnded = async (
-  { coordinator, network, sleepers }: Node,
+  { coordinator, network, sleepers }: AcrossComponents,
   positions: ReadonlyMap<string, string>,
 ): Promise<ReadonlySet<string>> => {
   const ended = new Set<string>()

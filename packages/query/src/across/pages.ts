@@ -20,7 +20,7 @@ import {
   type RequestContext,
   withoutState,
 } from '@dbcluster/replica'
-import type { QueryNode } from '../server/components.js'
+import type { AcrossComponents } from './components.js'
 import { findEnded, showsEnd } from './ended.js'
 import { isStatementFailure, type Outcome } from './outcome.js'
 import { type Reading, readSelected, type Target } from './read-selected.js'
@@ -31,7 +31,7 @@ type Entry = Page['results'][number]
 
 /** One request, on the node that the client has reached. */
 interface Serving extends Pick<Reading, 'run'> {
-  readonly node: QueryNode
+  readonly node: AcrossComponents
   readonly context: RequestContext
 }
 
@@ -47,7 +47,6 @@ export class AcrossPages {
   read(serving: Serving, request: Request): Promise<Page> {
     const { principal, deadline } = serving.context
     const slot = { holder: holderOf(principal) }
-    serving.node.lag.check()
     return this.#slots.inTurn(slot.holder, deadline, () => {
       this.#running.add(slot)
       return readPage(serving, request).finally(() => {
@@ -82,7 +81,7 @@ const readPage = async (serving: Serving, request: Request): Promise<Page> => {
   }
 }
 
-const readingOf = (node: QueryNode, request: Request): Omit<Reading, 'run'> => {
+const readingOf = (node: AcrossComponents, request: Request): Omit<Reading, 'run'> => {
   const timeoutMs = request.databaseTimeoutMs
   if (request.op === 'changes') return { statement: undefined, consistency: 'weak', timeoutMs }
   const { sql, args } = request.statement

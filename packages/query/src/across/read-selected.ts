@@ -9,7 +9,7 @@ import {
 } from '@dbcluster/protocol'
 import type { SleeperShare } from '@dbcluster/protocol/internal'
 import type { RequestContext } from '@dbcluster/replica'
-import type { QueryNode } from '../server/components.js'
+import type { AcrossComponents } from './components.js'
 import { inOrder } from './in-order.js'
 import { bytesOf, type Outcome } from './outcome.js'
 import type { Found } from './sleepers.js'
@@ -43,7 +43,7 @@ export interface Reading {
  * @returns their outcomes in the same order. `true` is a database that is still at its position
  */
 export const readSelected = async (
-  { node, context }: { readonly node: QueryNode; readonly context: RequestContext },
+  { node, context }: { readonly node: AcrossComponents; readonly context: RequestContext },
   targets: readonly Target[],
   reading: Reading,
 ): Promise<readonly (Outcome | true)[]> => {
@@ -67,7 +67,7 @@ export const readSelected = async (
 
 /** @returns what the nodes have found, up to the first database that one of them has not reached */
 const readShares = async (
-  node: QueryNode,
+  node: AcrossComponents,
   targets: readonly Target[],
   {
     statement,
@@ -98,7 +98,7 @@ const readShares = async (
 
 /** Gives each sleeping database to one node. That is the same node each time, which remembers the version of its file. */
 const divide = (
-  { network, reserved, sleepers }: QueryNode,
+  { network, reserved, sleepers }: AcrossComponents,
   targets: readonly Target[],
 ): ReadonlyMap<string, readonly number[]> => {
   const heard = network.connectedPeers().filter((peerId) => network.health(peerId).silent !== true)

@@ -1,6 +1,5 @@
-import { peerOfRaftId } from '@dbcluster/coordinator'
 import type { SleepQuestions } from '@dbcluster/protocol/internal'
-import type { DatabaseComponents, Sleeper } from '@dbcluster/replica'
+import { type DatabaseComponents, nodesOfVoters, type Sleeper } from '@dbcluster/replica'
 
 /*
  * The proof of sleep for many replicas, with one request to each node. The coordinator has its rules, and proves a single replica.
@@ -19,7 +18,7 @@ export const proveAsleep = async (
   for (const sleeper of sleepers) {
     const { voters } = sleeper.stopped
     if (voters.length > 1) lacking.set(sleeper, Math.floor(voters.length / 2))
-    for (const peerId of new Set(voters.map(({ id }) => peerOfRaftId(id))))
+    for (const peerId of new Set(nodesOfVoters(voters)))
       if (peerId !== self && !byPeer.get(peerId)?.push(sleeper)) byPeer.set(peerId, [sleeper])
   }
   // A silent node delays nothing while the others make a majority.

@@ -127,8 +127,10 @@ const sync: Handler<'sync', unknown> = async (node, context, operation) => {
   return routeSync(node, context, operation)
 }
 
-const across: Handler<'queryAll' | 'changes', unknown> = (node, context, operation) =>
-  node.across.read({ node, context, run: (peek) => handle(node, peek) }, operation)
+const across: Handler<'queryAll' | 'changes', unknown> = (node, context, operation) => {
+  node.lag.check()
+  return node.across.read({ node, context, run: (peek) => handle(node, peek) }, operation)
+}
 
 /** A database that is still being created has a status too. */
 const status: Handler<'status', unknown> = (node, context, { database }) => {
