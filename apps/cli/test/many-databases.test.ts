@@ -46,7 +46,18 @@ const selected = (query: URLSearchParams): string[] =>
     .sort()
 
 const answer = ({ pathname, searchParams }: URL, body: string): object => {
-  const { database, sql, queries } = JSON.parse(body)
+  const { database, sql, queries, match, copies } = JSON.parse(body)
+  if (pathname === '/v1/databases/query') {
+    const filters = new URLSearchParams([
+      ...match.map((one: string) => ['match', one]),
+      ...(copies ? [['copies', '']] : []),
+    ])
+    const results = selected(filters).map((name) => ({
+      database: name,
+      ...answer(new URL('http://gateway/v1/database/query'), JSON.stringify({ database: name, sql })),
+    }))
+    return { results, count: results.length, continue_after: null }
+  }
   switch (pathname.split('/').at(-1)) {
     case 'list':
       return { databases: selected(searchParams), next_cursor: null }
@@ -71,6 +82,8 @@ const answer = ({ pathname, searchParams }: URL, body: string): object => {
       return { results: [] }
     default:
       if (sql === 'SELECT note') return { columns: ['note'], rows: [['=1+1'], [-5], ['fine']] }
+      if (sql.startsWith("SELECT 'ledger'"))
+        return { columns: [], rows: ledgers.get(database)?.map((row) => ['ledger', ...(row as unknown[])]) }
       return { columns: [], rows: sql.includes('FROM dbcluster_migrations') ? ledgers.get(database) : [] }
   }
 }
@@ -193,6 +206,15 @@ test.each([
   ledgers.set('team-a-copy', [])
   expect((await dbcluster(...command, '--match', 'team-*')).stderr).toMatch(/--copies.*: team-a-copy\n/)
   expect((await dbcluster(...command, '--match', 'team-*', '--copies')).stderr).toBe('')
+})
+
+test('the status of migrated databases takes one query, however many they are', async () => {
+  await dbcluster('migrate', '.', '--match', '*')
+  jest.restoreAllMocks()
+  const { stdout } = await dbcluster('migrate', '.', '--match', '*', '--status')
+  const paths = jest.mocked(fetch).mock.calls.map(([url]) => new URL(String(url)).pathname)
+  expect(paths.filter((path) => path.endsWith('/query'))).toEqual(['/v1/databases/query'])
+  expect(stdout).toContain('3 up to date')
 })
 
 test('a query warns of formulas in CSV, and in no other mode', async () => {
