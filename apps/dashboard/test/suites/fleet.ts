@@ -110,6 +110,13 @@ export const fleet = ({ client, url, keyOfOtherApp, openTab, openAsOperator }: S
       expect((await tab.cells()).map(([database]) => database)).toEqual(['crm-ada', 'crm-model'])
       await tab.runSql('DELETE FROM notes')
       await tab.page.getByRole('alert').waitFor()
+
+      // This selection has a template, but no copy.
+      await tab.fill('Databases', 'crm-*d*')
+      await tab.page.getByLabel('Also templates').uncheck()
+      await tab.runSql('SELECT 1')
+      await tab.shows('1 of 1 database read.')
+      await tab.shows('Templates left out: crm-model.')
     })
 
     test("the history has the key's name, a migration without its bookkeeping, and an edit in short", async () => {

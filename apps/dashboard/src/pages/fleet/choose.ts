@@ -28,12 +28,20 @@ export const choose = async (
 ): Promise<Chosen> => {
   // Without `app`, an operator gets the pages of all apps.
   const request = { ...filters, app, limit: LIMITS.databasesPerPage }
-  if (withAll) {
-    const { total } = await databases.page({ ...request, limit: 1 }, { signal })
-    return { filters, count: total, templates: [], copies: [] }
+  const { total } = await databases.page({ ...request, limit: 1 }, { signal })
+  if (withAll) return { filters, count: total, templates: [], copies: [] }
+  const selected = await databases.behind({ ...filters, limit: 1, signal })
+  // The filters may select a template and none of its sign-ups.
+  const { templates: match } =
+    Object.keys(filters).length === 0 ? selected : await databases.behind({ limit: 1, signal })
+  // `behind` counts no copies. If there are none, the slow list of all databases is not needed.
+  const { upToDate, behind, different, ahead, unknown, withoutTemplate } = selected.counts
+  const hasCopies = upToDate + behind + different + ahead + unknown + withoutTemplate !== total
+  if (!hasCopies && match.length <= LIMITS.listPatterns) {
+    const templates = match.length === 0 ? [] : await databases.list({ ...filters, match, signal })
+    return { filters, count: total - templates.length, templates, copies: [] }
   }
-  // Without the filters: they may select a template and none of its sign-ups.
-  const known = new Set((await databases.behind({ limit: 1, signal })).templates)
+  const known = new Set(match)
   const [templates, copies]: [string[], string[]] = [[], []]
   let count = 0
   // No filter selects by the mere presence of a label, so the page looks at the labels itself.
