@@ -39,6 +39,20 @@ test.each([
   await expect(all(databases.changes({}))).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' })
 })
 
+test.each([
+  [{}, { since: ['a'] }],
+  [{}, { since: { a: 'p' } }],
+  [{}, { follow: 'true' }],
+  [{}, { args: [1] }],
+  [{ cursor: 'app_a' }, {}],
+  [null, {}],
+])('a feed refuses the filters %j with the options %j', (filters, options) => {
+  const { databases } = clientOf(() => Response.json(EMPTY))
+  expect(() => databases.changes(filters as never, options as never)).toThrow(
+    expect.objectContaining({ code: 'INVALID_REQUEST' }),
+  )
+})
+
 test('a change counts as handled only when the consumer requests the next one', async () => {
   const results = ['a', 'b'].map((database) => ({ database, change: 'created', position: 'p' }))
   const feed = clientOf(() => Response.json({ ...EMPTY, results })).databases.changes({})

@@ -251,6 +251,14 @@ test('late gossip delays a change, and loses none', async () => {
   expect(await next()).toEqual(['c changed new'])
 })
 
+test('a node that is cut off does not call a database unchanged', async () => {
+  const next = consumer({ timeoutMs: 500 })
+  sleep('c', holding('old'))
+  await next()
+  for (const peerId of ['B', 'C']) (nodes[peerId] as Node).isUp = false
+  expect(await next()).toEqual([expect.stringMatching(/^c (DATABASE_UNAVAILABLE|TIMEOUT)$/)])
+})
+
 test('a restore replaces a database, and a name that is used again ends it first', async () => {
   const next = consumer()
   sleep('a', holding('first'))

@@ -85,21 +85,23 @@ const CHANGES_OPTIONS: OptionNames<ChangesOptions> = {
 /** The pause between two passes. After a long pass it is as long as that, up to `maxMs`, so a follower cannot keep the nodes busy. */
 const PAUSE = { minMs: 1_000, maxMs: 10_000 } as const
 
-/** Follows the changes of the selected databases. @throws DbClusterError `INVALID_REQUEST` for an unknown option */
+/** Follows the changes of the selected databases. @throws DbClusterError `INVALID_REQUEST` for an invalid option */
 export const createChangeFeed = <T>(
   caller: Caller,
-  filters: ListFilters,
+  filters: ListFilters = {},
   options: ChangesOptions = {},
 ): ChangeFeed<T> => {
   checkOptions('databases.changes', filters, FILTER_OPTIONS)
   checkOptions('databases.changes', options, CHANGES_OPTIONS)
-  const { since = [], statement, args, types } = options
-  if (typeof since !== 'object' || since === null || !(Symbol.iterator in since)) {
-    throw new DbClusterError('INVALID_REQUEST', 'since is not a Map or an array of pairs', {
-      hint: 'pass the positions of a feed. For an object, pass Object.entries(positions)',
-    })
-  }
-  const positions = new Map(since)
+  const { since = [], statement, args, types, follow = false } = options
+  if (typeof follow !== 'boolean') throw refusal(`follow is ${JSON.stringify(follow)}`, 'pass true or false')
+  if (statement === undefined && args !== undefined) throw refusal('args has no statement', 'pass the SQL as statement')
+  if (filters === null || 'cursor' in filters)
+    throw refusal(
+      'the filters of a feed are an object without a cursor',
+      'pass {} for all databases, and positions as since',
+    )
+  const positions = positionsFrom(since)
   const request: PageRequest =
     statement === undefined
       ? { op: 'changes', ...filtersIn(filters) }
@@ -133,6 +135,15 @@ export const createChangeFeed = <T>(
     },
   }
 }
+
+const positionsFrom = (since: NonNullable<ChangesOptions['since']>): Map<string, string> => {
+  const pairs = typeof since === 'object' && since !== null && Symbol.iterator in since ? [...since] : undefined
+  if (pairs?.every((pair) => Array.isArray(pair) && pair.length === 2)) return new Map(pairs)
+  throw refusal('since is not a Map or an array of pairs', 'pass the positions of a feed, or Object.entries(positions)')
+}
+
+const refusal = (message: string, hint: string): DbClusterError =>
+  new DbClusterError('INVALID_REQUEST', message, { hint })
 
 /** Each request has the next positions, and ends at the last of them. */
 async function* onePass<T>(

@@ -98,11 +98,10 @@ const readShares = async (
 
 /** Gives each sleeping database to one node. That is the same node each time, which remembers the version of its file. */
 const divide = (
-  { network, reserved, sleepers }: AcrossComponents,
+  { reserved, sleepers }: AcrossComponents,
   targets: readonly Target[],
 ): ReadonlyMap<string, readonly number[]> => {
-  const heard = network.connectedPeers().filter((peerId) => network.health(peerId).silent !== true)
-  const usable = new Set([network.peerId, ...heard])
+  const usable = sleepers.heardNodes()
   const shares = new Map<string, number[]>()
   for (const [at, { record }] of targets.entries()) {
     if (reserved.has(record.name)) continue

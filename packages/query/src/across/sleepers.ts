@@ -53,6 +53,12 @@ export class Sleepers {
     return holders
   }
 
+  /** This node, and the connected nodes that have not fallen silent. */
+  heardNodes(): ReadonlySet<string> {
+    const { network } = this.#node
+    return new Set([network.peerId, ...network.connectedPeers().filter((one) => network.health(one).silent !== true)])
+  }
+
   /** Lets a node read its share. @returns what it has found of the first databases. The others were beyond its budget */
   async readAt(peerId: string, share: SleeperShare, signal: AbortSignal): Promise<readonly Found[]> {
     if (peerId === this.#node.network.peerId) return this.#readHere(share, signal)
@@ -76,10 +82,12 @@ export class Sleepers {
   async #readHere(share: SleeperShare, signal: CancelSignal): Promise<readonly Found[]> {
     const found: Found[] = share.names.map(() => false)
     const open: (Sleeper & { readonly at: number; readonly since: string })[] = []
+    const heard = this.heardNodes()
     for (const [at, name] of share.names.entries()) {
       const [sleeper, since = ''] = [this.#sleeperOf(name, share.clusterIds[at]), share.since[at]]
       if (sleeper === undefined) continue
-      if (this.#files.isAt(sleeper, since)) found[at] = true
+      // A node that is cut off hears of no wake, so it would skip a changed database for as long as that lasts.
+      if (this.#files.isAt(sleeper, since) && hasMajority(sleeper.record, heard)) found[at] = true
       else open.push({ at, since, ...sleeper })
     }
     if (open.length === 0) return found
@@ -129,6 +137,11 @@ export class Sleepers {
       .then((response) => decodeMessage(response) as T)
       .catch(() => undefined)
   }
+}
+
+const hasMajority = (record: DatabaseRecord, nodes: ReadonlySet<string>): boolean => {
+  const holders = holdersOf(record)
+  return holders.filter((peerId) => nodes.has(peerId)).length > holders.length / 2
 }
 
 const sleepingHolders = (record: DatabaseRecord): readonly string[] => {
