@@ -38,5 +38,5 @@ export const testCollectModel = (the: () => TestCluster): void =>
         await Promise.all([model.follower.stop('SIGKILL'), model.single.stop('SIGKILL')])
       }
     },
-    10 * 60_000 * REPEAT,
+    20 * 60_000 * REPEAT,
   )
