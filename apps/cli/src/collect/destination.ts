@@ -1,15 +1,15 @@
-import { existsSync, realpathSync } from 'node:fs'
 import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
 import type { DatabaseSyncInstance } from '@photostructure/sqlite'
+import { realPathOf } from '../selection/real-path.js'
 import { CollectedFile } from './collected-file.js'
 import { beginFile, isCollected, openFile, readHeader, type Subject } from './file-format.js'
-import { lockFile } from './lock-file.js'
+import { inodeOf, lockFile } from './lock-file.js'
 
 /** The path that a run collects into. It holds the lock, and creates the file only when there is something to store. */
 export interface Destination {
   /** The file of an earlier run, if a database has given a result then. */
   readonly earlier: CollectedFile | undefined
-  /** Runs `task` on the file, and creates the file first if necessary. @throws DbClusterError `STORE_WRITE_FAILED` */
+  /** Runs `task` on the file, and creates the file first if necessary. @throws DbClusterError `STORE_WRITE_FAILED`; `CONFLICT` if the file is gone */
   use<T>(task: (file: CollectedFile) => T): T
   /** Rolls back what is not committed, and releases the lock. */
   close(): void
@@ -29,7 +29,7 @@ export const openDestination = (given: string, subject: Subject): Destination =>
   }
   try {
     // A symbolic link and its target need the same lock.
-    const path = existsSync(given) ? realpathSync(given) : given
+    const path = realPathOf(given)
     // The first check keeps the lock file away from a foreign file. The second one counts, because it is under the lock.
     isCollected(path)
     unlock = lockFile(path)
@@ -41,14 +41,22 @@ export const openDestination = (given: string, subject: Subject): Destination =>
         hint: 'delete the file to begin again. Add only indexes, views and tables of your own to it',
       })
     }
+    let inode = connection && inodeOf(path)
     const create = (): CollectedFile => {
       connection ??= openFile(path)
+      inode ??= inodeOf(path)
       beginFile(connection, subject)
       return new CollectedFile(connection, { table: subject.table, columns: null })
     }
     const use = <T>(task: (opened: CollectedFile) => T): T => {
       try {
         file ??= create()
+        // SQLite would go on writing to a file that nobody can open any more.
+        if (inodeOf(path) !== inode) {
+          throw new DbClusterError('CONFLICT', `${given} was deleted, moved or replaced during this run`, {
+            hint: 'run the command again',
+          })
+        }
         return task(file)
       } catch (error) {
         throw explained(error, given)

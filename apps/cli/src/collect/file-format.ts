@@ -55,7 +55,11 @@ export const isCollected = (path: string): boolean => {
   }
   const isSqlite = header.toString('latin1', 0, MAGIC.length) === MAGIC
   if (isSqlite && header.readUInt32BE(APPLICATION_ID_OFFSET) === APPLICATION_ID) return true
-  const what = isSqlite ? 'a SQLite file that `dbcluster db collect` did not make' : 'not a SQLite file'
+  const what = isSqlite
+    ? 'a SQLite file that `dbcluster db collect` did not make'
+    : stats.isDirectory()
+      ? 'a directory'
+      : 'not a SQLite file'
   throw new DbClusterError('FILE_INVALID', `${path} is ${what}`, { hint: 'give --into the name of a new file' })
 }
 

@@ -15,9 +15,8 @@ const BUSY_TIMEOUT_MS = 200
  */
 export const lockFile = (path: string): (() => void) => {
   const lockPath = `${path}-lock`
-  const inode = (): bigint | undefined => statSync(lockPath, { bigint: true, throwIfNoEntry: false })?.ino
   for (let tries = 0; tries < TRIES_MAX; tries++) {
-    const before = inode()
+    const before = inodeOf(lockPath)
     const lock = new DatabaseSync(lockPath, { timeout: BUSY_TIMEOUT_MS })
     try {
       lock.exec('PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE')
@@ -26,9 +25,10 @@ export const lockFile = (path: string): (() => void) => {
       if (isBusy(error)) break
       throw error
     }
-    if (before !== undefined && before === inode()) {
+    if (before !== undefined && before === inodeOf(lockPath)) {
       return () => {
-        rmSync(lockPath, { force: true })
+        // If the user has deleted the lock file, another process may have made a new one.
+        if (inodeOf(lockPath) === before) rmSync(lockPath, { force: true })
         lock.close()
       }
     }
@@ -38,6 +38,10 @@ export const lockFile = (path: string): (() => void) => {
     hint: 'wait until it has ended, or stop it. Other programs can read the file meanwhile',
   })
 }
+
+/** Identifies the file that has this path now. Undefined if there is none. */
+export const inodeOf = (path: string): bigint | undefined =>
+  statSync(path, { bigint: true, throwIfNoEntry: false })?.ino
 
 /** Whether SQLite failed because another connection has a lock. */
 export const isBusy = (error: unknown): boolean =>

@@ -2,6 +2,7 @@ import { access, constants, readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { DbClusterError } from '@dbcluster/protocol'
 import { writeFileAtomic } from '@dbcluster/runtime'
+import { realPathOf } from './real-path.js'
 
 /** The feed that a position file belongs to. */
 export interface Feed {
@@ -18,12 +19,13 @@ const FORMAT = 'dbcluster-changes-1'
  */
 export const readPositions = async (path: string, feed: Feed): Promise<Map<string, string> | undefined> => {
   await access(dirname(path), constants.W_OK).catch((cause: Error) => refuseWrite(path, cause))
-  const text = await readFile(path, 'utf8').catch((cause: NodeJS.ErrnoException) =>
-    cause.code === 'ENOENT' ? '' : refuseWrite(path, cause),
-  )
+  const hint = 'give --position the name of a new file'
+  const text = await readFile(path, 'utf8').catch((cause: NodeJS.ErrnoException) => {
+    if (cause.code === 'EISDIR') throw new DbClusterError('FILE_INVALID', `${path} is a directory`, { hint })
+    return cause.code === 'ENOENT' ? '' : refuseWrite(path, cause)
+  })
   if (text === '') return undefined
   const stored = parse(text)
-  const hint = 'give --position the name of a new file'
   if (stored === undefined)
     throw new DbClusterError('FILE_INVALID', `${path} is no position file of \`dbcluster db changes\``, { hint })
   if (stored.app !== feed.app || stored.selection !== feed.selection) {
@@ -34,10 +36,27 @@ export const readPositions = async (path: string, feed: Feed): Promise<Map<strin
 }
 
 /** Replaces the file in one step. @throws DbClusterError `STORE_WRITE_FAILED` */
-export const writePositions = (path: string, feed: Feed, positions: ReadonlyMap<string, string>): Promise<void> =>
-  writeFileAtomic(path, `${JSON.stringify({ format: FORMAT, ...feed, positions: [...positions] })}\n`).catch(
-    (cause: Error) => refuseWrite(path, cause),
-  )
+export const writePositions = async (
+  path: string,
+  feed: Feed,
+  positions: ReadonlyMap<string, string>,
+): Promise<void> => {
+  try {
+    await writeFileAtomic(
+      realPathOf(path),
+      `${JSON.stringify({ format: FORMAT, ...feed, positions: [...positions] })}\n`,
+    )
+  } catch (cause) {
+    refuseWrite(path, cause as Error)
+  }
+}
+
+/** The error for a file with a position that the nodes refuse. */
+export const damagedPositions = (path: string, cause: DbClusterError): DbClusterError =>
+  new DbClusterError('FILE_INVALID', `${path} is damaged: ${cause.message}`, {
+    hint: 'delete the file to begin again',
+    cause,
+  })
 
 const parse = (text: string): (Feed & { readonly positions: readonly [string, string][] }) | undefined => {
   try {

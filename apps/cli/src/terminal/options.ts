@@ -72,3 +72,9 @@ export const sizeOption =
 /** `--no-wake`, for the commands that make a database. */
 export const noWakeOption = (): Option =>
   new Option('--no-wake', 'leave the new database asleep until its first write; it can be read meanwhile')
+
+/** Parses the name of a file. An empty one may come from an unset variable in a script. */
+export const fileOption = (name: string): string => {
+  if (name !== '') return name
+  throw new InvalidArgumentError('Expected the name of a file.')
+}

@@ -1,4 +1,4 @@
-import { readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { DbClusterError } from '@dbcluster/protocol'
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
@@ -100,6 +100,18 @@ describe('a file', () => {
     symlinkSync(the.path, path)
     const second = () => expect(the.run([last()], { path })).rejects.toMatchObject({ code: 'CONFLICT' })
     expect(await the.run([page(gave('a', [[1]])), second, last()])).toMatchObject({ isComplete: true })
+  })
+
+  test('that is deleted during a run ends that run, and its successor keeps its own file', async () => {
+    const replace = async (): Promise<void> => {
+      for (const name of the.files()) rmSync(join(the.directory, name))
+      await the.run([last(gave('b', [[2]]))])
+    }
+    await expect(the.run([last(gave('a', [[1]])), replace, last()], { follow: true })).rejects.toMatchObject({
+      code: 'CONFLICT',
+      message: expect.stringContaining('deleted, moved or replaced'),
+    })
+    expect(the.rows()).toEqual(['b,2'])
   })
 
   test('gets all of a page or nothing', async () => {

@@ -5,10 +5,10 @@ import type { Command } from 'commander'
 import type { JsonOptions, ProcessInit } from '../../connection/key-connection.js'
 import { reportFailures } from '../../selection/each-database.js'
 import { PassReport } from '../../selection/pass-report.js'
-import { readPositions, writePositions } from '../../selection/position-file.js'
+import { damagedPositions, readPositions, writePositions } from '../../selection/position-file.js'
 import { describeSelection, type SelectorOptions, selectorOptions } from '../../selection/selector.js'
 import { type Selection, withSelection } from '../../selection/targets.js'
-import { databaseOptions } from '../../terminal/options.js'
+import { databaseOptions, fileOption } from '../../terminal/options.js'
 import { STOP_SIGNALS, untilInterrupted } from '../../terminal/until-interrupted.js'
 
 interface ChangesOptions extends JsonOptions, SelectorOptions {
@@ -34,7 +34,7 @@ export const addChangesCommand = (db: Command, init: ProcessInit): void => {
   selectorOptions(databaseOptions(db.command('changes')))
     .description('print which databases have changed')
     .option('--follow', 'go on until Ctrl+C')
-    .option('--position <file>', 'continue from the position in this file, and store the new one there')
+    .option('--position <file>', 'continue from the position in this file, and store the new one there', fileOption)
     .option('--from-now', 'if no position is stored, do not print the databases that exist now')
     .option('--json', 'one line of JSON for each change or failure')
     .addHelpText('after', HELP)
@@ -104,6 +104,9 @@ const printChanges = async (
       failed = new Map()
     }
   } catch (error) {
+    // The nodes have accepted the same filters before, so the invalid value is a position.
+    if (path !== undefined && stored !== undefined && isDbClusterError(error) && error.code === 'INVALID_VALUE')
+      throw damagedPositions(path, error)
     if (!(signal.aborted && isDbClusterError(error) && error.code === 'CANCELLED')) throw error
   } finally {
     report.clear()

@@ -5,7 +5,7 @@ import { CollectReport } from '../../collect/collect-report.js'
 import type { AppOptions, ProcessInit } from '../../connection/key-connection.js'
 import { type SelectorOptions, selectorOptions } from '../../selection/selector.js'
 import { withSelection } from '../../selection/targets.js'
-import { databaseOptions, integerOption } from '../../terminal/options.js'
+import { databaseOptions, fileOption, integerOption } from '../../terminal/options.js'
 import { STOP_SIGNALS, untilInterrupted } from '../../terminal/until-interrupted.js'
 
 interface CollectOptions extends AppOptions, SelectorOptions {
@@ -30,7 +30,7 @@ export const addCollectCommand = (db: Command, init: ProcessInit): void => {
   selectorOptions(databaseOptions(db.command('collect')))
     .description('keep the rows of one read in many databases in a local SQLite file')
     .argument('<sql>', 'one statement that only reads')
-    .requiredOption('--into <file>', 'the SQLite file; it is created if it is missing')
+    .requiredOption('--into <file>', 'the SQLite file; it is created if it is missing', fileOption)
     .option('--table <name>', 'the table in that file', tableOption, 'rows')
     .option('--follow', 'keep the file current until Ctrl+C')
     .option('--timeout <seconds>', 'for one database', integerOption(1, 600), LIMITS.queryTimeoutMs / 1_000)

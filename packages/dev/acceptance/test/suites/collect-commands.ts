@@ -166,6 +166,13 @@ export const describeCollectCommands = (the: () => TestCluster): void =>
         code: 1,
         stderr: says('another feed'),
       })
+      const stored = JSON.parse(readFileSync(pathOf('at.json'), 'utf8'))
+      writeFileSync(pathOf('at.json'), JSON.stringify({ ...stored, positions: [['shop-a', 'x']] }))
+      expect(await db('changes', '--position', 'at.json')).toMatchObject({
+        code: 1,
+        stderr: says('at.json is damaged'),
+      })
+      expect(await collect('')).toMatchObject({ code: 1, stderr: says('Expected the name of a file') })
       writeFileSync(pathOf('notes.txt'), 'mine')
       expect(await db('changes', '--position', 'notes.txt')).toMatchObject({
         code: 1,
