@@ -44,6 +44,17 @@ test('a drain copies many sleepers, a few at a time and without a process or a p
   expect([starts(cluster), cluster.node('NodeD').leases.size]).toEqual([[], 0])
 })
 
+test('a read that waits at the leaver during a copy is answered when the replica goes', () => {
+  const cluster = copyUntil(isVote)
+  const leaver = cluster.node('NodeC')
+  leaver.dispatch({ type: 'asked', askId: 'read', request: { kind: 'proveAsleep', name: NAME } })
+  expect(leaver.answers.has('read')).toBe(false)
+  for (const letter of cluster.held.splice(0)) cluster.deliver(letter)
+  cluster.pass(100)
+  expect([placed(cluster), savedAt(cluster, 'NodeC')]).toEqual(['ABD', undefined])
+  expect(leaver.answers.get('read')).toEqual({ ok: true, proof: undefined })
+})
+
 test("a copy has its source's checksum from its first report on", () => {
   const state = { checksum: { lastIndex: 9, value: 7 } }
   const cluster = startWith('ABCD', [sleeper(NAME, 'ABC', { NodeA: state, NodeB: state, NodeC: state })], CONFIG)

@@ -7,6 +7,7 @@ import { adopt } from '../replica/arriving.js'
 import { type Hosting, type LocalReplicas, ReconcileContext } from '../replica/reconcile-context.js'
 import { foundReplica, type Replica, type ReplicaKey } from '../replica/replica.js'
 import { report } from '../replica/report.js'
+import { UNKNOWN } from '../replica/verifying.js'
 import { reconcile } from './reconcile.js'
 
 /** How many sleeping replicas are reconciled in one batch after `onChange`. A batch of this size takes a few milliseconds. */
@@ -157,7 +158,12 @@ export class Replicas extends Part implements LocalReplicas {
     this.update(replica.saved.name, apply)
   }
 
+  /** Removes a replica from memory. Callers that wait for it get an answer, because its deadlines go with it. */
   forget(name: string): void {
+    const { readers = [], verifiers = [] } = this.get(name) ?? {}
+    for (const { askId } of readers)
+      this.context.emit({ type: 'answer', askId, result: { ok: true, proof: undefined } })
+    for (const { askId } of verifiers) this.context.emit({ type: 'answer', askId, result: { ok: true, ...UNKNOWN } })
     this.#hosting.places.forget(name)
     for (const index of [this.#replicas, this.#warm, this.#deadlines, this.#stale, ...Object.values(this.#phases)])
       index.delete(name)

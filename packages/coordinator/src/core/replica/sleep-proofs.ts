@@ -94,7 +94,8 @@ export const prove = (pass: ReconcileContext): boolean => {
   const { readers } = replica
   const [first] = readers
   if (first === undefined) return false
-  if (pass.isDue(first.deadlineMs)) return answer(pass, readers.length)
+  const isLeaving = replica.phase === 'removing' || replica.phase === 'lost'
+  if (isLeaving || pass.isDue(first.deadlineMs)) return answer(pass, readers.length)
   if (isUnsure(pass)) return false
   const own = pass.stopped
   if (own === undefined) return answer(pass, readers.length)

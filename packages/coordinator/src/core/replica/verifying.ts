@@ -19,7 +19,8 @@ const VERIFY_AGAIN_MS = 1_000
 /** Callers that may wait at once for the comparison of one replica. */
 const VERIFIERS_MAX = 2_000
 
-const UNKNOWN: Verification = { verdict: 'unknown', mayCopy: false }
+/** The answer if a replica cannot be verified. */
+export const UNKNOWN: Verification = { verdict: 'unknown', mayCopy: false }
 
 /** Handles a caller's request. */
 export const onVerifyAsked = (
