@@ -21,6 +21,7 @@ import {
   type Page,
   type PageRequest,
   Pages,
+  type Range,
   resultIn,
   type TypedResult,
 } from './pages.js'
@@ -145,31 +146,43 @@ const positionsFrom = (since: NonNullable<ChangesOptions['since']>): Map<string,
 const refusal = (message: string, hint: string): DbClusterError =>
   new DbClusterError('INVALID_REQUEST', message, { hint })
 
-/** Each request has the next positions, and ends at the last of them. */
+/** The ranges do not depend on each other, so the nodes work on the next one while the consumer handles this one. */
 async function* onePass<T>(
   pages: Pages,
   positions: ReadonlyMap<string, string>,
   options: ChangesOptions,
 ): AsyncGenerator<ChangePage<T>> {
-  const known = [...positions].sort(([a], [b]) => (a < b ? -1 : 1))
-  let sent = 0
-  for (let after: string | null | undefined; after !== null; ) {
-    const part = known.slice(sent, sent + LIMITS.databasesPerPage)
-    const until = sent + part.length < known.length ? part.at(-1)?.[0] : undefined
-    const range = { since: Object.fromEntries(part), ...(after && { after }), ...(until && { until }) }
-    const page = await patiently(() => pages.read(range), options)
-    const end = page.result.continue_after ?? until ?? null
-    sent += part.filter(([database]) => database <= (end ?? database)).length
-    after = end
-    const { results } = page.result
-    const moved = results.filter(({ change, error }) => change === undefined && error === undefined)
-    yield {
-      changes: results.flatMap((entry) => changeIn<T>(entry, page)),
-      positions: new Map(moved.map(({ database, position = '' }) => [database, position])),
-      isLast: end === null,
-      ...pages.progress,
+  const ranges = rangesOf(positions)
+  const read = (range: Range): Promise<Page> => patiently(() => pages.read(range), options)
+  let ahead: Promise<Page | undefined> | undefined
+  for (const [at, range] of ranges.entries()) {
+    const [first, next] = [ahead?.then((page) => page ?? read(range)) ?? read(range), ranges[at + 1]]
+    // A request that fails is repeated in its turn, which reports the error.
+    ahead = next && pages.read(next).catch(() => undefined)
+    for (let page = await first; ; ) {
+      const { results, continue_after: after } = page.result
+      const moved = results.filter(({ change, error }) => change === undefined && error === undefined)
+      yield {
+        changes: results.flatMap((entry) => changeIn<T>(entry, page)),
+        positions: new Map(moved.map(({ database, position = '' }) => [database, position])),
+        isLast: after === null && next === undefined,
+        ...pages.progress,
+      }
+      if (after === null) break
+      page = await read({ ...range, after })
     }
   }
+}
+
+/** Divides all names into ranges, each with as many positions as a request may have. */
+const rangesOf = (positions: ReadonlyMap<string, string>): readonly Range[] => {
+  const [names, size] = [[...positions.keys()].sort(), LIMITS.databasesPerPage]
+  return Array.from({ length: Math.max(1, Math.ceil(names.length / size)) }, (_, at) => {
+    const [start, end] = [at * size, (at + 1) * size]
+    const since = Object.fromEntries(names.slice(start, end).map((name) => [name, positions.get(name) as string]))
+    const [after, until] = [names[start - 1], end < names.length ? names[end - 1] : undefined]
+    return { since, ...(after && { after }), ...(until && { until }) }
+  })
 }
 
 const changeIn = <T>({ change, error, result, ...entry }: Entry, page: Page): readonly DatabaseChange<T>[] => {

@@ -33,6 +33,9 @@ export type Entry = OperationResults['queryAll']['results'][number]
 /** A request for a page, without its range. */
 export type PageRequest = OperationOf<'queryAll' | 'changes'>
 
+/** The names that a request covers, and the positions that the caller has of them. */
+export type Range = Pick<PageRequest, 'after' | 'until' | 'since'>
+
 /** The time of a page beside that of its slowest database. */
 const PAGE_MARGIN_MS = 5_000
 const TIMEOUT_MAX_MS = 600_000
@@ -73,7 +76,7 @@ export class Pages {
     return this.#progress
   }
 
-  async read(range: Pick<PageRequest, 'after' | 'until' | 'since'>): Promise<Page> {
+  async read(range: Range): Promise<Page> {
     const operation = { ...this.#request, ...range, limit: this.#limit }
     const page = await this.#caller.call<'queryAll'>(operation as OperationOf<'queryAll'>, this.#call)
     const { count, total = this.#progress.total, continue_after: next } = page.result

@@ -11,6 +11,15 @@ import { memoryOfNode, peakMemory } from './resident.js'
 import { Samples, timed } from './samples.js'
 
 const SQL = 'SELECT count(*) AS rows, max(n) AS last FROM t'
+/** Queries for `db collect`, by the rows that each database gives: a sum, and a list such as a customer's orders. */
+const COLLECTED = [
+  [1, SQL],
+  [
+    50,
+    `WITH RECURSIVE orders(id) AS (SELECT 1 UNION ALL SELECT id + 1 FROM orders WHERE id < 50)
+    SELECT id, 'Order ' || id AS title, id * 1.5 AS total, (SELECT max(n) FROM t) AS last FROM orders`,
+  ],
+] as const
 const FILTERS = { match: ['customer-*'] }
 const ROUNDS = 5
 const CHANGES = 10
@@ -55,16 +64,16 @@ const query = async (run: Run): Promise<void> => {
   await allAsleep(run)
   const [ours, files] = [new Samples(), new Samples()]
   const logged = network.running.map(({ output }) => output.length)
-  const before = network.running.map(memoryOfNode)
-  const peaks = await peakMemory(network.running, async () => {
-    for (let round = 0; round < ROUNDS; round++) {
-      await timed(files, () => queryFiles(run))
-      await timed(ours, () => queryAll(run))
-    }
-  })
+  const memory = [Math.max(...network.running.map(memoryOfNode))]
+  for (let round = 0; round < ROUNDS; round++) {
+    await timed(files, () => queryFiles(run))
+    memory.push(Math.max(...(await peakMemory(network.running, () => timed(ours, () => queryAll(run))))))
+  }
   noteRatio(run, 'a query, to one process', [ours, files], TARGETS.query)
-  const growth = Math.max(...peaks.map((peak, at) => peak - (before[at] ?? 0)))
-  journal.note('the most that a node has grown meanwhile', `${(growth / 1e6).toFixed(0)} MB`)
+  journal.note(
+    'MB of the largest node, before and in each query',
+    memory.map((bytes) => Math.round(bytes / 1e6)).join(', '),
+  )
   if (network.running.some(({ output }, at) => output.includes('Database instance started', logged[at])))
     journal.fail('the sleep', 'the query has woken a database')
 }
@@ -72,29 +81,41 @@ const query = async (run: Run): Promise<void> => {
 const collect = async (run: Run): Promise<void> => {
   const { directory, network, journal } = run
   const [file, client] = [join(directory, 'all.sqlite'), network.client(network.node(0))]
-  const words = ['collect', '--match', 'customer-*', '--into', file, SQL]
-  const [first, second, start] = [new Samples(), new Samples(), new Samples()]
-  for (let round = 0; round < ROUNDS; round++) {
-    rmSync(file, { force: true })
-    await timed(first, () => command(run, words))
-    for (let at = 0; at < CHANGES; at++)
-      await write(client, nameOf(Math.floor((at * journal.customers) / CHANGES)), journal)
-    await allAsleep(run)
-    await timed(second, () => command(run, words))
-    await timed(start, () => command(run, ['query', '--match', 'template', SQL]))
-    checkFile(run, file)
+  const collectInto = (match: string, sql: string) => command(run, ['collect', '--match', match, '--into', file, sql])
+  for (const [rows, sql] of COLLECTED) {
+    const [first, second] = [new Samples(), new Samples()]
+    for (let round = 0; round < ROUNDS; round++) {
+      rmSync(file, { force: true })
+      await timed(first, () => collectInto('customer-*', sql))
+      for (let at = 0; at < CHANGES; at++)
+        await write(client, nameOf(Math.floor((at * journal.customers) / CHANGES)), journal)
+      await allAsleep(run)
+      await timed(second, () => collectInto('customer-*', sql))
+      checkFile(run, file, rows)
+    }
+    noteRatio(
+      run,
+      `a collect after ${CHANGES} changes, to the first; rows of each: ${rows}`,
+      [second, first],
+      TARGETS.collect,
+    )
   }
-  noteRatio(run, `a collect after ${CHANGES} changes, to the first`, [second, first], TARGETS.collect)
-  journal.note('a command that reads one database', `${start.percentile(0.5).toFixed(0)} ms`)
+  rmSync(file)
+  const start = new Samples()
+  while (start.count < ROUNDS) await timed(start, () => collectInto('template', SQL))
+  journal.note('a collect of one database', `${start.percentile(0.5).toFixed(0)} ms`)
 }
 
-const checkFile = ({ journal }: Run, path: string): void => {
+const checkFile = ({ journal }: Run, path: string, rowsEach: number): void => {
   const file = new DatabaseSync(path, { readOnly: true })
-  const rows = file.prepare('SELECT database, last FROM rows').all()
+  const found = file.prepare('SELECT database, last, count(*) AS count FROM rows GROUP BY 1, 2').all()
   file.close()
-  const wrong = rows.find(({ database, last }) => last !== (journal.content.writes[String(database)] ?? 0))
-  if (wrong !== undefined || rows.length !== journal.customers)
-    throw new Error(`the file has ${rows.length} rows, and the wrong one ${JSON.stringify(wrong)}`)
+  const { writes } = journal.content
+  const wrong = found.find(
+    ({ database, last, count }) => last !== (writes[String(database)] ?? 0) || count !== rowsEach,
+  )
+  if (wrong !== undefined || found.length !== journal.customers)
+    throw new Error(`the file has ${found.length} databases, and the wrong one ${JSON.stringify(wrong)}`)
 }
 
 /** Another app reads by key, reads in a reader process, and writes: alone, and beside one query after the other. */

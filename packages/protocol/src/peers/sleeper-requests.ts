@@ -22,6 +22,8 @@ const ShareSchema = Type.Object(
     statement: Type.Optional(
       Type.Object({ sql: Type.String(), args: Type.Optional(Type.Unknown()), types: Type.Optional(Type.Boolean()) }),
     ),
+    /** Whether the sender serves other requests on a busy machine. */
+    yields: Type.Boolean(),
     bytesMax: Count,
     timeoutMs: Count,
   },

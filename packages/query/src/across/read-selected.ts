@@ -76,7 +76,7 @@ const readShares = async (
   }: Pick<SleeperShare, 'timeoutMs'> & Pick<Reading, 'statement'> & { signal: AbortSignal },
 ): Promise<Found[]> => {
   const found: Found[] = targets.map(() => false)
-  const shares = divide(node, targets)
+  const [shares, yields] = [divide(node, targets), node.sleepers.mustYield()]
   let reached = targets.length
   const read = async ([peerId, places]: [string, readonly number[]]): Promise<void> => {
     const own = places.map((at) => targets[at] as Target)
@@ -85,6 +85,7 @@ const readShares = async (
       clusterIds: own.map(({ record }) => record.decree.clusterId),
       since: own.map(({ since }) => since),
       ...(statement && { statement }),
+      yields,
       bytesMax: Math.floor(PAGE.bytes / shares.size),
       timeoutMs,
     }

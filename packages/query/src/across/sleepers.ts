@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises'
 import { Deadline } from '@dbcluster/base'
 import { settingsOf } from '@dbcluster/metadata'
 import {
@@ -27,6 +28,8 @@ import { proveAsleep, voteOnSleep } from './sleep-votes.js'
 
 /** Enough reads to fill a batch for each of two reader processes. */
 const LANES = 32
+/** While other requests need the processors, a node reads one file at a time, and pauses after each. */
+const YIELDING = { quietMs: 1_000, pauseFactor: 2, pauseMaxMs: 20 } as const
 /** The longest wait for a request that reads no file. */
 const ANSWER_WITHIN_MS = 1_000
 
@@ -57,6 +60,11 @@ export class Sleepers {
   heardNodes(): ReadonlySet<string> {
     const { network } = this.#node
     return new Set([network.peerId, ...network.connectedPeers().filter((one) => network.health(one).silent !== true)])
+  }
+
+  /** Whether this node serves other requests, and its machine has no spare time. Peeks do not count as such requests. */
+  mustYield(): boolean {
+    return this.#node.isMachineBusy() && this.#node.gates.quietMs() < YIELDING.quietMs
   }
 
   /** Lets a node read its share. @returns what it has found of the first databases. The others were beyond its budget */
@@ -99,12 +107,15 @@ export class Sleepers {
       ask: (peerId, questions) => this.#ask(peerId, questions, { timeoutMs: ANSWER_WITHIN_MS }),
     })
     const requestFor = requestsOf(this.#node, share)
-    const budget = { lanes: LANES, ms: deadline.leftMs() / 2, bytes: share.bytesMax }
+    const yields = share.yields || this.mustYield()
+    const budget = { lanes: yields ? 1 : LANES, ms: deadline.leftMs() / 2, bytes: share.bytesMax }
     let bytes = 0
     const count = await inOrder(open, budget, async (one) => {
       if (!proven.has(one)) return 0
       const read = async () => this.#files.read(one, { since: one.since, request: requestFor(one.record), deadline })
+      const beganMs = performance.now()
       const outcome = await read().catch(sqlErrorOf)
+      if (yields) await pause(Math.min(YIELDING.pauseFactor * (performance.now() - beganMs), YIELDING.pauseMaxMs))
       const size = outcome === undefined ? 0 : bytesOf(outcome)
       // Reads that were in progress together must not outgrow a message.
       if (outcome !== undefined && bytes < 2 * share.bytesMax) found[one.at] = outcome
