@@ -74,7 +74,7 @@ const query = async (run: Run): Promise<void> => {
     'MB of the largest node, before and in each query',
     memory.map((bytes) => Math.round(bytes / 1e6)).join(', '),
   )
-  if (network.running.some(({ output }, at) => output.includes('Database instance started', logged[at])))
+  if (network.running.some(({ output }, at) => output.includes('Database instance started database=demo_', logged[at])))
     journal.fail('the sleep', 'the query has woken a database')
 }
 
