@@ -29,7 +29,7 @@ export class CollectedFile {
   readonly #tableName: string
   readonly #statements = new Map<string, StatementSyncInstance>()
   #table: RowsTable | undefined
-  /** The databases that the present pass could not read. */
+  /** The databases that have failed in the present pass without a position. */
   readonly #unread = new Set<string>()
   /** False only if no database has other columns than the table. It spares a pass the count of the databases. */
   #mayHaveOtherColumns: boolean
@@ -114,7 +114,10 @@ export class CollectedFile {
     if ('error' in change && change.error !== undefined) {
       if (change.position === undefined) this.#unread.add(database)
       else this.#reset(database, change.position)
-      this.#fail(database, change.position === undefined ? 'unread' : 'query', change.error)
+      // A database that has never given rows has no position, also if the query fails there.
+      const { code } = change.error
+      const isOfQuery = change.position !== undefined || code.startsWith('SQL') || code === 'RESULT_TOO_LARGE'
+      this.#fail(database, isOfQuery ? 'query' : 'unread', change.error)
       return
     }
     this.#isTouched = true
@@ -163,7 +166,8 @@ export class CollectedFile {
 
   #endPass(): NewColumns | undefined {
     // The feed reports a failing database in every pass. So the others are readable and unchanged, or gone.
-    const sql = `SELECT database, other_columns FROM dbcluster_errors LEFT JOIN dbcluster_databases USING (database) WHERE kind = 'unread'`
+    const sql = `SELECT database, other_columns FROM dbcluster_errors LEFT JOIN dbcluster_databases USING (database)
+      WHERE kind = 'unread' OR position IS NULL`
     for (const { database, other_columns: columns } of this.#prepared(sql).all()) {
       if (this.#unread.has(database)) continue
       this.#isTouched = true

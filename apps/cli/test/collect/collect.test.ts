@@ -25,6 +25,14 @@ test('a later run begins at the stored positions, lists no names, and replaces o
   expect([the.files(), statSync(the.path).mode & 0o777]).toEqual([['all.db'], 0o600])
 })
 
+test('a query that fails in a new database is recorded as such, until that database is gone', async () => {
+  const kinds = () => the.sql('SELECT database, kind FROM dbcluster_errors').map(String)
+  await the.run([last(gave('a', [[1]]), failed('b', 'SQL_ERROR'))])
+  expect(kinds()).toEqual(['b,query'])
+  expect(await the.run([last()])).toMatchObject({ isComplete: true })
+  expect(kinds()).toEqual([])
+})
+
 test('values keep their type and their bytes', async () => {
   const values = [2n ** 63n - 1n, -(2n ** 63n), 5, 5, 0.1, 1e300, -Infinity, '007', 'a\0é', '', new Uint8Array(), null]
   await the.run([
