@@ -163,7 +163,7 @@ const { databases } = createClientOver({ call } as unknown as Transport)
 const query = async (sql = 'SELECT v FROM t', options = {}): Promise<readonly string[]> => {
   const lines: string[] = []
   for await (const one of databases.query({}, sql, options))
-    lines.push(`${one.database} ${one.error?.code ?? one.values}`)
+    lines.push(`${one.database} ${one.error ? one.error.code : one.values}`)
   return lines
 }
 
@@ -199,7 +199,7 @@ test('large results end a page early, and none is lost', async () => {
   const [lengths, pages]: [unknown[], unknown[]] = [[], []]
   const sql = "SELECT printf('%.*c', 700000, v) FROM t"
   for await (const one of databases.query({}, sql, { onProgress: (progress) => pages.push(progress) }))
-    lengths.push(one.error?.code ?? String(one.values).length)
+    lengths.push(one.error ? one.error.code : String(one.values).length)
   expect(lengths).toEqual(names.map(() => 700_000))
   expect(pages.at(-1)).toEqual({ done: 9, total: 9 })
 })
