@@ -96,6 +96,8 @@ describe('the description of the API', () => {
         'GET /v1/database/copies',
         'GET /v1/database/diff',
         'GET /v1/databases/behind',
+        'POST /v1/databases/changes',
+        'POST /v1/databases/query',
         'GET /v1/jobs',
         'POST /v1/execute',
         'POST /v1/batch',

@@ -13,7 +13,7 @@ const HEADING = { title: 'reads', unit: 'reads/s', target: { min: 0.7 } }
 test('without options, all parts run with the counts of the targets', () => {
   const config = manyConfig(3, {})
   expect(config).toMatchObject({ awake: 100, sleepers: 1_000, beside: [1, 20, 60], migrations: 200, runs: 3 })
-  expect(config.parts).toHaveLength(6)
+  expect(config.parts).toHaveLength(5)
 })
 
 test('parts run in the order that shares their databases', () => {

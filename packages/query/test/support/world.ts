@@ -251,6 +251,7 @@ export const createWorld = (init: WorldInit = {}): World => {
       countDatabases: (app) => components.coordinator.databases(`${app}_`).length,
       records: () => [],
       hasCaughtUp: true,
+      ...{ certainStop: () => undefined, voteOnSleep: () => undefined },
       ...init.progress,
     },
     network: {
