@@ -16,6 +16,7 @@ export {
   UPGRADE_ADVICE,
 } from './levels.js'
 export type { CopyPlan } from './messages/copy.js'
+export { isStatementFailure } from './operations/across.js'
 export { type FieldForm, type FieldTable, levelFor, OPERATION_FIELDS } from './operations/field-traits.js'
 export { SET_BACK_STEP, setBacksOf } from './operations/results/history.js'
 export {

@@ -26,7 +26,7 @@ export const changeBetween = (since: string, now: string): 'created' | 'changed'
   return version !== '' && version === since.split('/')[1] ? undefined : 'changed'
 }
 
-/** Whether a position is of the database that a record describes, and not of another one that has had its name. */
+/** Whether a position belongs to the life in this record. False if another database had the name then. */
 export const isOfLife = (position: string, record: DatabaseRecord): boolean => lifeIn(position) === lifeTagOf(record)
 
 /** The generation of the database at a position. */

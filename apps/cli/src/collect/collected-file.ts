@@ -1,5 +1,6 @@
 import type { ChangePage, DatabaseChange } from '@dbcluster/client'
 import { DbClusterError } from '@dbcluster/protocol'
+import { isStatementFailure } from '@dbcluster/protocol/internal'
 import type { DatabaseSyncInstance, StatementSyncInstance } from '@photostructure/sqlite'
 import { listed } from '../terminal/listed.js'
 import { BUSY_TIMEOUT_MS, type FileHeader } from './file-format.js'
@@ -33,7 +34,7 @@ export class CollectedFile {
   readonly #unread = new Set<string>()
   /** False only if no database has other columns than the table. It spares a pass the count of the databases. */
   #mayHaveOtherColumns: boolean
-  /** Whether the end of this pass sets `updated_at`. The first pass does, and each one that changes the file. */
+  /** Whether the end of this pass sets `updated_at`. The first pass sets it, and so does each pass that changes the file. */
   #isTouched = true
 
   constructor(file: DatabaseSyncInstance, { table, columns }: Pick<FileHeader, 'table' | 'columns'>) {
@@ -114,10 +115,7 @@ export class CollectedFile {
     if ('error' in change && change.error !== undefined) {
       if (change.position === undefined) this.#unread.add(database)
       else this.#reset(database, change.position)
-      // A database that has never given rows has no position, also if the query fails there.
-      const { code } = change.error
-      const isOfQuery = change.position !== undefined || code.startsWith('SQL') || code === 'RESULT_TOO_LARGE'
-      this.#fail(database, isOfQuery ? 'query' : 'unread', change.error)
+      this.#fail(database, isStatementFailure(change.error) ? 'query' : 'unread', change.error)
       return
     }
     this.#isTouched = true

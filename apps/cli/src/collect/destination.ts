@@ -17,7 +17,7 @@ export interface Destination {
 
 /**
  * Locks a path, and checks that it is free or has a file of `subject`. A refused file stays as it is.
- * @throws DbClusterError `CONFLICT` for a file of another subject, or one that is in use; `FILE_INVALID`; `STORE_WRITE_FAILED`
+ * @throws DbClusterError `CONFLICT` if the file has another subject, or is in use; `FILE_INVALID`; `STORE_WRITE_FAILED`
  */
 export const openDestination = (given: string, subject: Subject): Destination => {
   let unlock: (() => void) | undefined

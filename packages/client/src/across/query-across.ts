@@ -20,7 +20,7 @@ import { type AcrossProgress, filtersIn, ownError, Pages, resultIn, type TypedRe
 /** Settings of a query over many databases. `timeoutMs` is the time for each. */
 export interface AcrossOptions extends Omit<QueryOptions, 'peek'> {
   readonly args?: SqlInputArgs
-  /** Continues after the database of this name, such as the last one that you have handled. @default from the first */
+  /** Continues after the database of this name, such as the last database of an interrupted query. @default from the first */
   readonly after?: string | undefined
   /** Whether each result has `types` and `reals`. @default false */
   readonly types?: boolean

@@ -72,3 +72,7 @@ export interface AcrossEntry {
   readonly result?: JsonRows | RowsResult
   readonly error?: ErrorBody
 }
+
+/** Whether the statement has failed in the data of a database. Other errors say that the database could not be read now. */
+export const isStatementFailure = ({ code }: Pick<ErrorBody, 'code'>): boolean =>
+  code.startsWith('SQL') || code === 'RESULT_TOO_LARGE'

@@ -3,7 +3,7 @@ import { generationIn, isOfLife } from '@dbcluster/replica'
 import type { AcrossComponents } from './components.js'
 
 /**
- * Finds which of the databases that a caller knows exist no more. This node may not have heard of a database yet, and after disks were
+ * Finds the caller's databases that were deleted. This node may not have heard of a database yet, and after disks were
  * set back it never will. So without a record that shows the end, a majority of the nodes must lack the database too.
  * @param positions of databases that this node does not list, by internal name
  */

@@ -17,7 +17,3 @@ export const bytesOf = (outcome: Outcome): number => {
     bytes += typeof text === 'string' ? Buffer.byteLength(text) : text instanceof Uint8Array ? text.length : 0
   return bytes
 }
-
-/** Whether the statement has failed in the data of a database. Other errors say that the database could not be read now. */
-export const isStatementFailure = ({ code }: Pick<ErrorBody, 'code'>): boolean =>
-  code.startsWith('SQL') || code === 'RESULT_TOO_LARGE'

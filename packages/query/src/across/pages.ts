@@ -12,6 +12,7 @@ import {
   splitInternalName,
   toErrorBody,
 } from '@dbcluster/protocol'
+import { isStatementFailure } from '@dbcluster/protocol/internal'
 import {
   changeBetween,
   checkPosition,
@@ -22,7 +23,7 @@ import {
 } from '@dbcluster/replica'
 import type { AcrossComponents } from './components.js'
 import { findEnded, showsEnd } from './ended.js'
-import { isStatementFailure, type Outcome } from './outcome.js'
+import type { Outcome } from './outcome.js'
 import { type Reading, readSelected, type Target } from './read-selected.js'
 
 type Request = Extract<Operation, { readonly op: 'queryAll' | 'changes' }>
@@ -87,7 +88,7 @@ const readingOf = (node: AcrossComponents, request: Request): Omit<Reading, 'run
   const { sql, args } = request.statement
   const statement = { sql, ...(args && { args }), ...(request.types && { types: true }) }
   checkStatements(node, { op: 'query', database: '', statement })
-  // A position of stale rows could be older than the one that the caller has.
+  // Stale rows could move the caller's position backwards.
   const consistency = request.consistency === 'none' ? 'weak' : (request.consistency ?? 'weak')
   return { statement, consistency, timeoutMs }
 }

@@ -21,6 +21,13 @@ import { nodeAt } from '../support/placement.js'
 import { startWriters, type Writers } from '../support/writers.js'
 
 const NODES = [0, 1, 2]
+const BOTH = { match: ['busy', 'sleeper'] }
+
+const all = async <T>(items: AsyncIterable<T>): Promise<T[]> => {
+  const found: T[] = []
+  for await (const item of items) found.push(item)
+  return found
+}
 
 type Way = [name: string, client: () => Client]
 
@@ -129,6 +136,20 @@ export const testRollingUpgrade = ({ old, level, tooNew }: Upgrade): void => {
     },
   )
 
+  test.each<Way>([
+    ['new-node', () => clientAt(0)],
+    ['old-node', () => clientAt(2)],
+    ['old-gateway', () => cluster.httpClient()],
+    ['libp2p', () => cluster.client()],
+  ])('a query over many works in the mixed network, and the feed asks for the upgrade: %s', async (_, client) => {
+    const { databases } = client()
+    expect(await all(databases.query(BOTH, 'SELECT count(*) > 0 FROM rows'))).toMatchObject([
+      { database: 'busy', values: [[1]] },
+      { database: 'sleeper', values: [[0]] },
+    ])
+    await expect(all(databases.changes(BOTH))).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' })
+  })
+
   test('today’s command works at the old node', () => useCommand(appProgram('cli'), 2))
 
   test('a node can go back after that, and with the last upgrade the level rises', async () => {
@@ -158,6 +179,15 @@ export const testRollingUpgrade = ({ old, level, tooNew }: Upgrade): void => {
     const compare = () => clientAt(1).databases.behind({ template: 'busy', match: ['sleeper'] })
     await eventually('both schemas are known', async () => (await compare()).counts.different === 1)
     expect(await cluster.ask(1, { op: 'status', database: 'sleeper' })).toMatchObject({ status: 'hibernating' })
+  })
+
+  test('the feed reads a database that has slept since the release to the end of its run', async () => {
+    const [{ databases }, filters] = [clientAt(1), { match: ['sleeper'] }]
+    const feed = databases.changes(filters, { statement: 'SELECT count(*) FROM rows' })
+    expect(await all(feed)).toMatchObject([
+      { change: 'created', position: expect.stringMatching(/\/\d+$/), result: { values: [[0]] } },
+    ])
+    expect(await all(databases.changes(filters, { since: feed.positions }))).toEqual([])
   })
 
   test('no read at any node has lacked an acknowledged write', () => {
