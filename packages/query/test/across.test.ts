@@ -106,7 +106,7 @@ const fileWith = (sql: string): string => {
 }
 const holding = (value: string): string => fileWith(`CREATE TABLE t AS SELECT '${value}' AS v`)
 
-// A share has two seconds, and the start of a reader process on a busy machine may take longer.
+// On a busy machine, the start of a reader process could use up the time of a share.
 beforeAll(async () => {
   const job = { statement: { sql: 'SELECT 1', params: [] }, limits: { rowsMax: 1, bytesMax: 100 } }
   const read = () =>

@@ -10,12 +10,10 @@ import {
 import type { SleeperShare } from '@dbcluster/protocol/internal'
 import type { RequestContext } from '@dbcluster/replica'
 import type { AcrossComponents } from './components.js'
-import { inOrder } from './in-order.js'
+import { inOrder, PAGE } from './in-order.js'
 import { bytesOf, type Outcome } from './outcome.js'
 import type { Found } from './sleepers.js'
 
-/** After this much, a page takes no further database. */
-const PAGE = { ms: 1_000, bytes: 4 * 1024 * 1024 } as const
 /** Ordinary reads at a time. Each may have a result of the largest size. */
 const LANES = 8
 /** The time that the response needs after the last read. */
@@ -48,7 +46,7 @@ export const readSelected = async (
   reading: Reading,
 ): Promise<readonly (Outcome | true)[]> => {
   const wantedMs = reading.timeoutMs ?? LIMITS.queryTimeoutMs
-  const sharesMs = Math.ceil(Math.min(2 * PAGE.ms, wantedMs, context.deadline.leftMs() / 4))
+  const sharesMs = Math.ceil(Math.min(wantedMs, context.deadline.leftMs() / 4))
   const found = await readShares(node, targets, { ...reading, timeoutMs: sharesMs, signal: context.deadline.signal })
 
   // Each read that begins gets the same time, so no database fails because of those before it.

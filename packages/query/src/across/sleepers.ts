@@ -22,7 +22,7 @@ import {
   withIntegerArguments,
 } from '@dbcluster/replica'
 import { plannerWithoutForeignKeys } from '@dbcluster/sql'
-import { inOrder } from './in-order.js'
+import { inOrder, PAGE } from './in-order.js'
 import { bytesOf, type Outcome } from './outcome.js'
 import { proveAsleep, voteOnSleep } from './sleep-votes.js'
 
@@ -108,7 +108,7 @@ export class Sleepers {
     })
     const requestFor = requestsOf(this.#node, share)
     const yields = share.yields || this.mustYield()
-    const budget = { lanes: yields ? 1 : LANES, ms: deadline.leftMs() / 2, bytes: share.bytesMax }
+    const budget = { lanes: yields ? 1 : LANES, ms: Math.min(PAGE.ms, deadline.leftMs() / 2), bytes: share.bytesMax }
     let bytes = 0
     const count = await inOrder(open, budget, async (one) => {
       if (!proven.has(one)) return 0
@@ -135,7 +135,7 @@ export class Sleepers {
     return this.holdersOf(record).includes(network.peerId) ? { record, stopped } : undefined
   }
 
-  /** @returns undefined after any failure. The databases then get ordinary reads, which report their errors */
+  /** @returns undefined after any failure, or when the node falls silent. The databases then get ordinary reads, which report their errors */
   #ask<T>(
     peerId: string,
     request: object,
@@ -143,10 +143,13 @@ export class Sleepers {
   ): Promise<T | undefined> {
     const { network } = this.#node
     if (!network.connectedPeers().includes(peerId)) return Promise.resolve(undefined)
-    return network
-      .request(peerId, SLEEPERS_PROTOCOL, encodeMessage(request), options)
-      .then((response) => decodeMessage(response) as T)
-      .catch(() => undefined)
+    return new Promise((resolve) => {
+      const giveUp = (): void => resolve(undefined)
+      void network
+        .request(peerId, SLEEPERS_PROTOCOL, encodeMessage(request), { onSilent: giveUp, ...options })
+        .then((response) => resolve(decodeMessage(response) as T))
+        .catch(giveUp)
+    })
   }
 }
 
