@@ -179,7 +179,9 @@ const rangesOf = (positions: ReadonlyMap<string, string>): readonly Range[] => {
   const [names, size] = [[...positions.keys()].sort(), LIMITS.databasesPerPage]
   return Array.from({ length: Math.max(1, Math.ceil(names.length / size)) }, (_, at) => {
     const [start, end] = [at * size, (at + 1) * size]
-    const since = Object.fromEntries(names.slice(start, end).map((name) => [name, positions.get(name) as string]))
+    // V8 makes an object without a prototype a hash table, which is many times as fast for so many new keys.
+    const since: Record<string, string> = Object.create(null)
+    for (const name of names.slice(start, end)) since[name] = positions.get(name) as string
     const [after, until] = [names[start - 1], end < names.length ? names[end - 1] : undefined]
     return { since, ...(after && { after }), ...(until && { until }) }
   })
