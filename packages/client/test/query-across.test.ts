@@ -60,6 +60,19 @@ test('a change counts as handled only when the consumer requests the next one', 
   expect([...feed.positions]).toEqual([['a', 'p']])
 })
 
+test('a consumer that leaves its loop ends the request that was sent ahead', async () => {
+  const signals: AbortSignal[] = []
+  const fetch = async (_: unknown, { body, signal }: RequestInit = {}): Promise<Response> => {
+    if (!String(body).includes('"after"')) return Response.json(EMPTY)
+    signals.push(signal as AbortSignal)
+    return new Promise((_, reject) => signal?.addEventListener('abort', reject))
+  }
+  const since = Array.from({ length: 1_001 }, (_, at) => [`d${at}`, 'p'] as const)
+  const { databases } = createClient({ url: 'http://127.0.0.1:1', apiKey: 'key', fetch })
+  for await (const _ of databases.changes({}, { since }).pages()) break
+  expect(signals.map(({ aborted }) => aborted)).toEqual([true])
+})
+
 test('a feed that follows reports a retryable error, and ends when its signal aborts', async () => {
   const [stop, codes] = [new AbortController(), [] as string[]]
   const onRetry = ({ code }: { code: string }): void => {

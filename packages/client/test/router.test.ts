@@ -68,6 +68,8 @@ test.each<[Operation, boolean]>([
   [read, true],
   [{ op: 'list' }, true],
   [write, false],
+  [{ op: 'queryAll', statement: { sql: 'S' } }, true],
+  [{ op: 'changes' }, true],
   [{ op: 'hibernate', database: 'users' }, false],
   [{ op: 'transfer', transfer: 't' }, false],
 ])('%j may go to two nodes at once: %s', (operation, expected) => {

@@ -1,11 +1,4 @@
-import {
-  Cancellation,
-  DbClusterError,
-  fromErrorBody,
-  isDbClusterError,
-  LIMITS,
-  type ListFilters,
-} from '@dbcluster/protocol/client'
+import { DbClusterError, fromErrorBody, isDbClusterError, LIMITS, type ListFilters } from '@dbcluster/protocol/client'
 import { CALL_OPTIONS, type Caller, type CallOptions } from '../caller.js'
 import { checkOptions, type OptionNames } from '../check-options.js'
 import { pause } from '../deadline.js'
@@ -73,6 +66,9 @@ export interface ChangeFeed<T> extends AsyncIterable<DatabaseChange<T>> {
   pages(): AsyncIterable<ChangePage<T>>
 }
 
+/** An aborted signal ends a pause, and the next request then fails. */
+type Following = ChangesOptions & { readonly signal: AbortSignal }
+
 const CHANGES_OPTIONS: OptionNames<ChangesOptions> = {
   ...CALL_OPTIONS,
   since: 'position positions',
@@ -112,15 +108,26 @@ export const createChangeFeed = <T>(
     else if (position !== undefined) positions.set(database, position)
   }
   async function* pages(): AsyncGenerator<ChangePage<T>> {
-    for (;;) {
-      const beganMs = performance.now()
-      for await (const page of onePass<T>(new Pages(caller, request, options), positions, options)) {
-        yield page
-        page.changes.forEach(advance)
-        for (const [database, position] of page.positions) positions.set(database, position)
+    // A consumer that leaves its loop also ends the request that was sent ahead.
+    const ended = new AbortController()
+    const end = (): void => ended.abort(options.signal?.reason)
+    if (options.signal?.aborted) end()
+    options.signal?.addEventListener('abort', end)
+    const own = { ...options, signal: ended.signal }
+    try {
+      for (;;) {
+        const beganMs = performance.now()
+        for await (const page of onePass<T>(new Pages(caller, request, own), positions, own)) {
+          yield page
+          page.changes.forEach(advance)
+          for (const [database, position] of page.positions) positions.set(database, position)
+        }
+        if (!follow) return
+        await pause(Math.min(Math.max(performance.now() - beganMs, PAUSE.minMs), PAUSE.maxMs), own.signal)
       }
-      if (options.follow !== true) return
-      await rest(Math.min(Math.max(performance.now() - beganMs, PAUSE.minMs), PAUSE.maxMs), options)
+    } finally {
+      options.signal?.removeEventListener('abort', end)
+      end()
     }
   }
   return {
@@ -150,7 +157,7 @@ const refusal = (message: string, hint: string): DbClusterError =>
 async function* onePass<T>(
   pages: Pages,
   positions: ReadonlyMap<string, string>,
-  options: ChangesOptions,
+  options: Following,
 ): AsyncGenerator<ChangePage<T>> {
   const ranges = rangesOf(positions)
   const read = (range: Range): Promise<Page> => patiently(() => pages.read(range), options)
@@ -193,7 +200,7 @@ const changeIn = <T>({ change, error, result, ...entry }: Entry, page: Page): re
   return change === undefined ? [] : [{ ...entry, change, ...rows } as DatabaseChange<T>]
 }
 
-const patiently = async (read: () => Promise<Page>, options: ChangesOptions): Promise<Page> => {
+const patiently = async (read: () => Promise<Page>, options: Following): Promise<Page> => {
   for (;;) {
     try {
       return await read()
@@ -201,10 +208,7 @@ const patiently = async (read: () => Promise<Page>, options: ChangesOptions): Pr
       if (options.follow !== true || !isDbClusterError(error) || !(error.retryable || error.code === 'TIMEOUT'))
         throw error
       options.onRetry?.(error)
-      await rest(PAUSE.minMs, options)
+      await pause(PAUSE.minMs, options.signal)
     }
   }
 }
-
-/** An aborted signal ends the pause, and the next request then fails. */
-const rest = (ms: number, { signal }: CallOptions): Promise<void> => pause(ms, signal ?? new Cancellation())

@@ -10,10 +10,11 @@ export interface HedgedRead<T> {
   isSilent(peerId: string): boolean
 }
 
+const POSTED_READS: ReadonlySet<string> = new Set(['query', 'schema', 'queryAll', 'changes'])
+
 /** Whether two nodes may work on an operation at once. Repeatable is not enough: an export would begin two jobs. */
 export const mayHedge = (operation: Operation): boolean =>
-  operation.op === 'query' ||
-  operation.op === 'schema' ||
+  POSTED_READS.has(operation.op) ||
   (OPERATIONS[operation.op].http?.startsWith('GET') === true && !('transfer' in operation))
 
 /**
