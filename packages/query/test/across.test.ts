@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
 import { type ChangesOptions, createClientOver, type Transport } from '@dbcluster/client'
 import {
   type DatabaseRecord,
@@ -31,6 +32,7 @@ interface Node {
 }
 
 let nodes: Record<string, Node>
+let beforeRead: ((path: string, signal: AbortSignal) => Promise<void>) | undefined
 let principal: Partial<Principal>
 let [files, reads, requests] = [0, 0, 0]
 
@@ -70,8 +72,9 @@ const startNode = (peerId: string): Node => {
       })
     },
   }
-  const read: ReturnType<typeof testReader>['read'] = (...job) => {
+  const read: ReturnType<typeof testReader>['read'] = async (...job) => {
     reads += 1
+    await beforeRead?.(job[0].file.path, job[1].signal)
     return testReader().read(...job)
   }
   const service = new QueryService({
@@ -95,6 +98,7 @@ const startNode = (peerId: string): Node => {
 beforeEach(() => {
   nodes = Object.fromEntries(NODES.map((peerId) => [peerId, startNode(peerId)]))
   principal = {}
+  beforeRead = undefined
 })
 
 const fileWith = (sql: string): string => {
@@ -202,6 +206,29 @@ test('large results end a page early, and none is lost', async () => {
     lengths.push(one.error ? one.error.code : String(one.values).length)
   expect(lengths).toEqual(names.map(() => 700_000))
   expect(pages.at(-1)).toEqual({ done: 9, total: 9 })
+})
+
+test('a sleeper whose query does not end has a timeout of its own, and the others are read', async () => {
+  sleep('a', holding('endless'))
+  for (const name of ['b', 'c']) sleep(name, holding('x'))
+  const sql = "WITH RECURSIVE s(v) AS (SELECT v FROM t UNION ALL SELECT v FROM s WHERE v <> 'x') SELECT max(v) FROM s"
+  const found: unknown[] = []
+  for await (const one of databases.query({}, sql, { timeoutMs: 1_500 })) found.push(one.error?.message ?? 'rows')
+  expect(found).toEqual(['the database gave no result within 1500 ms', 'rows', 'rows'])
+})
+
+test('slow sleepers after quick ones do not time out because they wait for each other', async () => {
+  const [quick, slow] = [holding('x'), holding('slow')]
+  // Names with the same last letter go to one node.
+  const names = Array.from({ length: 32 }, (_, at) => `d${at + 10}a`)
+  for (const [at, name] of names.entries()) sleep(name, at < 20 ? quick : slow)
+  let queue: Promise<unknown> = Promise.resolve()
+  beforeRead = async (path, signal) => {
+    if (path !== slow) return
+    queue = queue.then(() => pause(200, undefined, { signal })).catch(() => undefined)
+    await queue
+  }
+  expect(await query('SELECT 1', { timeoutMs: 700 })).toEqual(names.map((name) => `${name} 1`))
 })
 
 test('a database in which the statement fails has an error, and a write fails as a whole', async () => {

@@ -25,6 +25,8 @@ const ShareSchema = Type.Object(
     /** Whether the sender serves other requests on a busy machine. */
     yields: Type.Boolean(),
     bytesMax: Count,
+    /** For how long reads may begin, and how long each may then take. */
+    beginMs: Count,
     timeoutMs: Count,
   },
   closed,

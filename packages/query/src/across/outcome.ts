@@ -1,4 +1,4 @@
-import type { ErrorBody, JsonRows, RowsResult } from '@dbcluster/protocol'
+import { DbClusterError, type ErrorBody, type JsonRows, type RowsResult, toErrorBody } from '@dbcluster/protocol'
 import type { ReadSince } from '@dbcluster/replica'
 
 /** What the read of one database has found. */
@@ -17,3 +17,17 @@ export const bytesOf = (outcome: Outcome): number => {
     bytes += typeof text === 'string' ? Buffer.byteLength(text) : text instanceof Uint8Array ? text.length : 0
   return bytes
 }
+
+/** The outcome of a database that has used up its own time. */
+export const timedOut = (timeoutMs: number): Outcome => ({
+  error: toErrorBody(
+    new DbClusterError('TIMEOUT', `the database gave no result within ${timeoutMs} ms`, {
+      hint: 'check its status, or give each database more time, up to about a minute: --timeout, in the SDK timeoutMs, over HTTP database_timeout_ms',
+      details: { timeoutMs },
+    }),
+  ),
+})
+
+/** Whether a read may have timed out only because it waited for other reads. The page then ends, and the next one begins with it. */
+export const needsOwnTurn = (outcome: Outcome | undefined, mayWait: boolean): boolean =>
+  mayWait && outcome !== undefined && 'error' in outcome && outcome.error.code === 'TIMEOUT'

@@ -10,10 +10,12 @@ import {
 import type { SleeperShare } from '@dbcluster/protocol/internal'
 import type { RequestContext } from '@dbcluster/replica'
 import type { AcrossComponents } from './components.js'
-import { inOrder, PAGE } from './in-order.js'
-import { bytesOf, type Outcome } from './outcome.js'
+import { inOrder } from './in-order.js'
+import { bytesOf, needsOwnTurn, type Outcome, timedOut } from './outcome.js'
 import type { Found } from './sleepers.js'
 
+/** After this much, a page takes no further database. */
+const PAGE = { ms: 1_000, bytes: 4 * 1024 * 1024 } as const
 /** Ordinary reads at a time. Each may have a result of the largest size. */
 const LANES = 8
 /** The time that the response needs after the last read. */
@@ -45,70 +47,67 @@ export const readSelected = async (
   targets: readonly Target[],
   reading: Reading,
 ): Promise<readonly (Outcome | true)[]> => {
-  const wantedMs = reading.timeoutMs ?? LIMITS.queryTimeoutMs
-  const sharesMs = Math.ceil(Math.min(wantedMs, context.deadline.leftMs() / 4))
-  const found = await readShares(node, targets, { ...reading, timeoutMs: sharesMs, signal: context.deadline.signal })
+  const leftMs = (): number => Math.max(0, context.deadline.leftMs() - MARGIN_MS)
+  // Each read gets the same time. Votes, shares and peeks each may delay its start.
+  const beginMs = Math.floor(Math.min(PAGE.ms, leftMs() / 10))
+  const timeoutMs = Math.max(
+    1,
+    Math.floor(Math.min(reading.timeoutMs ?? LIMITS.queryTimeoutMs, leftMs() - 3 * beginMs)),
+  )
+  const found: (Found | undefined)[] = targets.map(() => undefined)
 
-  // Each read that begins gets the same time, so no database fails because of those before it.
-  const leftMs = Math.max(0, context.deadline.leftMs() - MARGIN_MS)
-  const ms = Math.min(PAGE.ms, leftMs / 10)
-  const timeoutMs = Math.max(1, Math.floor(Math.min(wantedMs, leftMs - ms)))
-  const open = [...found.keys()].filter((at) => found[at] === false)
-  const count = await inOrder(open, { lanes: LANES, ms, bytes: PAGE.bytes }, async (at) => {
-    const outcome = await peek(context, targets[at] as Target, { ...reading, timeoutMs })
-    found[at] = outcome
-    return bytesOf(outcome)
-  })
-  context.deadline.check()
-  return fitting(found.slice(0, open[count]) as (Outcome | true)[])
-}
-
-/** @returns what the nodes have found, up to the first database that one of them has not reached */
-const readShares = async (
-  node: AcrossComponents,
-  targets: readonly Target[],
-  {
-    statement,
+  const peekAt = (places: readonly number[]): Promise<number> =>
+    inOrder(places, { lanes: LANES, ms: beginMs, bytes: PAGE.bytes }, async (at, mayWait) => {
+      const outcome = await peek(context, targets[at] as Target, {
+        ...reading,
+        timeoutMs: Math.min(timeoutMs, Math.ceil(leftMs()) || 1),
+      })
+      if (!needsOwnTurn(outcome, mayWait)) found[at] = outcome
+      return bytesOf(outcome)
+    })
+  const { shares, others } = divide(node, targets)
+  const limits = {
+    beginMs,
     timeoutMs,
-    signal,
-  }: Pick<SleeperShare, 'timeoutMs'> & Pick<Reading, 'statement'> & { signal: AbortSignal },
-): Promise<Found[]> => {
-  const found: Found[] = targets.map(() => false)
-  const [shares, yields] = [divide(node, targets), node.sleepers.mustYield()]
-  let reached = targets.length
-  const read = async ([peerId, places]: [string, readonly number[]]): Promise<void> => {
+    bytesMax: Math.floor(PAGE.bytes / shares.size),
+    yields: node.sleepers.mustYield(),
+  }
+  const readShare = async ([peerId, places]: [string, readonly number[]]): Promise<void> => {
     const own = places.map((at) => targets[at] as Target)
     const share = {
       names: own.map(({ record }) => record.name),
       clusterIds: own.map(({ record }) => record.decree.clusterId),
       since: own.map(({ since }) => since),
-      ...(statement && { statement }),
-      yields,
-      bytesMax: Math.floor(PAGE.bytes / shares.size),
-      timeoutMs,
+      ...(reading.statement && { statement: reading.statement }),
+      ...limits,
     }
-    const outcomes = await node.sleepers.readAt(peerId, share, signal)
+    const outcomes = await node.sleepers.readAt(peerId, share, context.deadline.signal)
     for (const [index, outcome] of outcomes.entries()) found[places[index] as number] = outcome
-    reached = Math.min(reached, places[outcomes.length] ?? reached)
   }
-  await Promise.all([...shares].map(read))
-  return found.slice(0, reached)
+  await Promise.all([peekAt(others), ...[...shares].map(readShare)])
+
+  const refused = [...before(found, undefined).keys()].filter((at) => found[at] === false)
+  // After a slow share, the next page has the full time for them.
+  await peekAt(leftMs() >= timeoutMs + beginMs ? refused : refused.filter((at) => at === 0))
+  context.deadline.check()
+  return fitting(before(before(found, undefined), false) as (Outcome | true)[])
 }
 
+/** The items before the first occurrence of `end`. */
+const before = <T>(items: readonly T[], end: T): readonly T[] =>
+  items.includes(end) ? items.slice(0, items.indexOf(end)) : items
+
 /** Gives each sleeping database to one node. That is the same node each time, which remembers the version of its file. */
-const divide = (
-  { reserved, sleepers }: AcrossComponents,
-  targets: readonly Target[],
-): ReadonlyMap<string, readonly number[]> => {
+const divide = ({ reserved, sleepers }: AcrossComponents, targets: readonly Target[]) => {
   const usable = sleepers.heardNodes()
-  const shares = new Map<string, number[]>()
+  const [shares, others] = [new Map<string, number[]>(), [] as number[]]
   for (const [at, { record }] of targets.entries()) {
-    if (reserved.has(record.name)) continue
-    const holders = sleepers.holdersOf(record).filter((peerId) => usable.has(peerId))
+    const holders = reserved.has(record.name) ? [] : sleepers.holdersOf(record).filter((peerId) => usable.has(peerId))
     const peerId = holders[Number.parseInt(record.decree.clusterId.slice(0, 6), 16) % holders.length]
-    if (peerId !== undefined && !shares.get(peerId)?.push(at)) shares.set(peerId, [at])
+    if (peerId === undefined) others.push(at)
+    else if (!shares.get(peerId)?.push(at)) shares.set(peerId, [at])
   }
-  return shares
+  return { shares, others }
 }
 
 const peek = async (
@@ -124,7 +123,8 @@ const peek = async (
   try {
     return (await run({ ...context, deadline, request })).result as Outcome
   } catch (error) {
-    return { error: toErrorBody(toDbClusterError(error)) }
+    const failure = toDbClusterError(error)
+    return failure.code === 'TIMEOUT' ? timedOut(timeoutMs) : { error: toErrorBody(failure) }
   } finally {
     stopListening()
     deadline.end()

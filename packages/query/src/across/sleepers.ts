@@ -22,8 +22,8 @@ import {
   withIntegerArguments,
 } from '@dbcluster/replica'
 import { plannerWithoutForeignKeys } from '@dbcluster/sql'
-import { inOrder, PAGE } from './in-order.js'
-import { bytesOf, type Outcome } from './outcome.js'
+import { inOrder } from './in-order.js'
+import { bytesOf, needsOwnTurn, type Outcome, timedOut } from './outcome.js'
 import { proveAsleep, voteOnSleep } from './sleep-votes.js'
 
 /** Enough reads to fill a batch for each of two reader processes. */
@@ -70,7 +70,8 @@ export class Sleepers {
   /** Lets a node read its share. @returns what it has found of the first databases. The others were beyond its budget */
   async readAt(peerId: string, share: SleeperShare, signal: AbortSignal): Promise<readonly Found[]> {
     if (peerId === this.#node.network.peerId) return this.#readHere(share, signal)
-    const found = await this.#ask<Found[]>(peerId, share, { signal, timeoutMs: share.timeoutMs + ANSWER_WITHIN_MS })
+    const timeoutMs = 2 * ANSWER_WITHIN_MS + share.beginMs + share.timeoutMs
+    const found = await this.#ask<Found[]>(peerId, share, { signal, timeoutMs })
     return found ?? share.names.map(() => false)
   }
 
@@ -100,22 +101,24 @@ export class Sleepers {
     }
     if (open.length === 0) return found
 
-    const deadline = new Deadline(share.timeoutMs)
-    signal.addEventListener('abort', deadline.cancel, { once: true })
     const proven = await proveAsleep(open, {
       self: this.#node.network.peerId,
       ask: (peerId, questions) => this.#ask(peerId, questions, { timeoutMs: ANSWER_WITHIN_MS }),
     })
+    const deadline = new Deadline(share.beginMs + share.timeoutMs)
+    if (signal.aborted) deadline.cancel()
+    signal.addEventListener('abort', deadline.cancel, { once: true })
     const requestFor = requestsOf(this.#node, share)
     const yields = share.yields || this.mustYield()
-    const budget = { lanes: yields ? 1 : LANES, ms: Math.min(PAGE.ms, deadline.leftMs() / 2), bytes: share.bytesMax }
-    let bytes = 0
-    const count = await inOrder(open, budget, async (one) => {
+    const budget = { lanes: yields ? 1 : LANES, ms: share.beginMs, bytes: share.bytesMax }
+    let [bytes, end] = [0, found.length]
+    const count = await inOrder(open, budget, async (one, mayWait) => {
       if (!proven.has(one)) return 0
       const read = async () => this.#files.read(one, { since: one.since, request: requestFor(one.record), deadline })
       const beganMs = performance.now()
-      const outcome = await read().catch(sqlErrorOf)
+      const outcome = await read().catch((error: unknown) => failureOf(error, share))
       if (yields) await pause(Math.min(YIELDING.pauseFactor * (performance.now() - beganMs), YIELDING.pauseMaxMs))
+      if (needsOwnTurn(outcome, mayWait)) end = Math.min(end, one.at)
       const size = outcome === undefined ? 0 : bytesOf(outcome)
       // Reads that were in progress together must not outgrow a message.
       if (outcome !== undefined && bytes < 2 * share.bytesMax) found[one.at] = outcome
@@ -124,7 +127,7 @@ export class Sleepers {
     })
     signal.removeEventListener('abort', deadline.cancel)
     deadline.end()
-    return found.slice(0, open[count]?.at)
+    return found.slice(0, Math.min(end, open[count]?.at ?? end))
   }
 
   /** The replica here, if it has stopped in the last run that this node has heard of. */
@@ -170,9 +173,10 @@ const sleepingHolders = (record: DatabaseRecord): readonly string[] => {
   return stopped.length >= holdersOf(record).length / 2 ? stopped.map(({ peerId }) => peerId) : []
 }
 
-/** Any other failure, such as a large or slow result, is left to an ordinary read with its higher limits. */
-const sqlErrorOf = (thrown: unknown): Outcome | undefined => {
+/** Any other failure, such as a large result, is left to an ordinary read with its higher limits. */
+const failureOf = (thrown: unknown, { timeoutMs }: SleeperShare): Outcome | undefined => {
   const error = toDbClusterError(thrown)
+  if (error.code === 'TIMEOUT') return timedOut(timeoutMs)
   return error.code === 'SQL_ERROR' ? { error: toErrorBody(error) } : undefined
 }
 
