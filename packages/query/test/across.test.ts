@@ -279,11 +279,19 @@ test('late gossip delays a change, and loses none', async () => {
 })
 
 test('a node that is cut off does not call a database unchanged', async () => {
-  const next = consumer({ timeoutMs: 500 })
+  const next = consumer({})
   sleep('c', holding('old'))
   await next()
   for (const peerId of ['B', 'C']) (nodes[peerId] as Node).isUp = false
-  expect(await next()).toEqual([expect.stringMatching(/^c (DATABASE_UNAVAILABLE|TIMEOUT)$/)])
+  expect(await next()).toEqual(['c DATABASE_UNAVAILABLE'])
+})
+
+test('databases without a reachable majority fail at once, and get no peek', async () => {
+  for (const name of ['a', 'b']) sleep(name, holding('x'))
+  for (const peerId of ['B', 'C']) (nodes[peerId] as Node).isUp = false
+  const details: unknown[] = []
+  for await (const { error } of databases.query({}, 'SELECT 1')) details.push(error?.details)
+  expect(details).toEqual(['a', 'b'].map(() => ({ lastCode: 'NODE_UNREACHABLE', missing_nodes: ['B', 'C'] })))
 })
 
 test('a restore replaces a database, and a name that is used again ends it first', async () => {

@@ -13,28 +13,15 @@ import {
   toErrorBody,
 } from '@dbcluster/protocol'
 import { isStatementFailure } from '@dbcluster/protocol/internal'
-import {
-  changeBetween,
-  checkPosition,
-  checkStatements,
-  isOfLife,
-  type RequestContext,
-  withoutState,
-} from '@dbcluster/replica'
+import { changeBetween, checkPosition, checkStatements, isOfLife, withoutState } from '@dbcluster/replica'
 import type { AcrossComponents } from './components.js'
 import { findEnded, showsEnd } from './ended.js'
 import type { Outcome } from './outcome.js'
-import { type Reading, readSelected, type Target } from './read-selected.js'
+import { type Reading, readSelected, type Serving, type Target } from './read-selected.js'
 
 type Request = Extract<Operation, { readonly op: 'queryAll' | 'changes' }>
 type Page = OperationResults['queryAll']
 type Entry = Page['results'][number]
-
-/** One request, on the node that the client has reached. */
-interface Serving extends Pick<Reading, 'run'> {
-  readonly node: AcrossComponents
-  readonly context: RequestContext
-}
 
 /** Each page may hold megabytes of rows, and keeps reader processes busy. Further requests wait. */
 const AT_ONCE = { perNode: 16, perApp: 8, what: 'reads of many databases' }
@@ -59,7 +46,7 @@ export class AcrossPages {
 }
 
 const readPage = async (serving: Serving, request: Request): Promise<Page> => {
-  const { node, context, run } = serving
+  const { node, context } = serving
   const { after, limit = LIMITS.databasesPerPage } = request
   const reading = readingOf(node, request)
   const known = positionsOf(context.principal.app, request)
@@ -67,7 +54,7 @@ const readPage = async (serving: Serving, request: Request): Promise<Page> => {
   // The shares are read without the credential, so it must be valid for exactly these records.
   checkLife(context.principal, (name) => node.coordinator.record(name))
   const targets = records.slice(0, limit).map((record) => ({ record, since: known.get(record.name) ?? '' }))
-  const outcomes = await readSelected(serving, targets, { run, ...reading })
+  const outcomes = await readSelected(serving, targets, reading)
 
   const last = outcomes.length < records.length ? records[outcomes.length - 1]?.name : undefined
   for (const { name } of records) known.delete(name)
@@ -82,7 +69,7 @@ const readPage = async (serving: Serving, request: Request): Promise<Page> => {
   }
 }
 
-const readingOf = (node: AcrossComponents, request: Request): Omit<Reading, 'run'> => {
+const readingOf = (node: AcrossComponents, request: Request): Reading => {
   const timeoutMs = request.databaseTimeoutMs
   if (request.op === 'changes') return { statement: undefined, consistency: 'weak', timeoutMs }
   const { sql, args } = request.statement

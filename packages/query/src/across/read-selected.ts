@@ -2,13 +2,14 @@ import { Deadline } from '@dbcluster/base'
 import {
   type Consistency,
   type DatabaseRecord,
+  DbClusterError,
   LIMITS,
   splitInternalName,
   toDbClusterError,
   toErrorBody,
 } from '@dbcluster/protocol'
 import type { SleeperShare } from '@dbcluster/protocol/internal'
-import type { RequestContext } from '@dbcluster/replica'
+import { majorityGone, type RequestContext } from '@dbcluster/replica'
 import type { AcrossComponents } from './components.js'
 import { inOrder } from './in-order.js'
 import { bytesOf, needsOwnTurn, type Outcome, timedOut } from './outcome.js'
@@ -28,14 +29,20 @@ export interface Target {
   readonly since: string
 }
 
+/** One request, on the node that the client has reached. */
+export interface Serving {
+  readonly node: AcrossComponents
+  readonly context: RequestContext
+  /** Handles a request of the same principal. */
+  run(context: RequestContext): Promise<{ readonly result: unknown }>
+}
+
 /** What is read in each database. */
 export interface Reading {
   /** Undefined: only the position. */
   readonly statement: SleeperShare['statement']
   readonly consistency: Consistency
   readonly timeoutMs: number | undefined
-  /** Handles a request of the same principal. */
-  run(context: RequestContext): Promise<{ readonly result: unknown }>
 }
 
 /**
@@ -43,10 +50,11 @@ export interface Reading {
  * @returns their outcomes in the same order. `true` is a database that is still at its position
  */
 export const readSelected = async (
-  { node, context }: { readonly node: AcrossComponents; readonly context: RequestContext },
+  serving: Serving,
   targets: readonly Target[],
   reading: Reading,
 ): Promise<readonly (Outcome | true)[]> => {
+  const { node, context } = serving
   const leftMs = (): number => Math.max(0, context.deadline.leftMs() - MARGIN_MS)
   // Each read gets the same time. Votes, shares and peeks each may delay its start.
   const beginMs = Math.floor(Math.min(PAGE.ms, leftMs() / 10))
@@ -58,7 +66,7 @@ export const readSelected = async (
 
   const peekAt = (places: readonly number[]): Promise<number> =>
     inOrder(places, { lanes: LANES, ms: beginMs, bytes: PAGE.bytes }, async (at, mayWait) => {
-      const outcome = await peek(context, targets[at] as Target, {
+      const outcome = await peek(serving, targets[at] as Target, {
         ...reading,
         timeoutMs: Math.min(timeoutMs, Math.ceil(leftMs()) || 1),
       })
@@ -111,10 +119,13 @@ const divide = ({ reserved, sleepers }: AcrossComponents, targets: readonly Targ
 }
 
 const peek = async (
-  context: RequestContext,
+  { node, context, run }: Serving,
   { record, since }: Target,
-  { statement = { sql: 'SELECT 1' }, consistency, timeoutMs, run }: Reading & { readonly timeoutMs: number },
+  { statement = { sql: 'SELECT 1' }, consistency, timeoutMs }: Reading & { readonly timeoutMs: number },
 ): Promise<Outcome> => {
+  // The router would wait seconds for the missing nodes, and do so again for each of their databases.
+  const gone = majorityGone(node.network, record, new DbClusterError('NODE_UNREACHABLE', 'a node is not connected'))
+  if (gone !== undefined) return { error: toErrorBody(gone) }
   const { database } = splitInternalName(record.name)
   const operation = { op: 'query', database, statement, consistency, since, json: 'arrays', peek: true }
   const request = { requestId: context.request.requestId, timeoutMs, operation } as RequestContext['request']
