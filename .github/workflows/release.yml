@@ -1,9 +1,10 @@
 name: release
 
-# Collects changesets in a pull request. Merging that one publishes, after the nightly checks have passed on the same commit.
+# A tag such as v0.6.0 publishes its commit, after all checks have passed on it. See "Make a release" in CONTRIBUTING.md.
+# npm trusts this file by its name, and the job `publish` by its environment.
 on:
   push:
-    branches: [main]
+    tags: ["v*"]
 
 permissions:
   contents: read
@@ -15,23 +16,31 @@ jobs:
     if: github.repository == 'dbcluster/dbcluster'
     runs-on: ubuntu-latest
     timeout-minutes: 5
-    outputs:
-      is-release: ${{ steps.read.outputs.is-release }}
     steps:
       - uses: actions/checkout@v4
-      - id: read
-        name: A release has a version without a suffix, and no changesets
+      - name: The tag names the version, which has no suffix and no changesets
         run: |
-          if [[ $(jq -r .version package.json) != *-* && -z $(find .changeset -name '*.md' ! -name README.md) ]]; then
-            echo is-release=true >>"$GITHUB_OUTPUT"
+          version=$(jq -r .version package.json)
+          if [[ $GITHUB_REF_NAME != "v$version" || $version == *-* || -n $(find .changeset -name '*.md' ! -name README.md) ]]; then
+            echo "::error::$GITHUB_REF_NAME is no release of the version $version. Run pnpm release:version, and tag that commit."
+            exit 1
           fi
+  checks:
+    needs: version
+    runs-on: ubuntu-latest
+    timeout-minutes: 100
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          # The upgrade tests build earlier releases from the history.
+          fetch-depth: 0
+      - uses: ./.github/actions/prepare
+      - run: .ci/run --all
   nightly:
     needs: version
-    if: needs.version.outputs.is-release == 'true'
     uses: ./.github/workflows/nightly.yml
   image:
     needs: version
-    if: needs.version.outputs.is-release == 'true'
     strategy:
       matrix:
         # The build runs the checks of rqlited, which depend on time. So each processor has its own runner, and none is emulated.
@@ -59,30 +68,20 @@ jobs:
         with:
           name: image-${{ matrix.processor }}
           path: dist/image.tar.gz
-  release:
-    needs: [version, nightly, image]
-    if: ${{ !cancelled() && needs.version.result == 'success' && contains(fromJSON('["success", "skipped"]'), needs.nightly.result) && contains(fromJSON('["success", "skipped"]'), needs.image.result) }}
+  # The tests install other projects' packages. So they run in other jobs, which cannot publish.
+  publish:
+    needs: [version, checks, nightly, image]
     runs-on: ubuntu-latest
-    timeout-minutes: 110
+    timeout-minutes: 30
+    environment: npm
     permissions:
-      contents: write
-      pull-requests: write
+      contents: read
       id-token: write
     steps:
       - uses: actions/checkout@v4
+      # Trusted publishing needs npm 11.5.1 or newer, which Node.js 24 has. npm adds the provenance by itself.
+      - uses: actions/setup-node@v4
         with:
-          fetch-depth: 0
-      - uses: ./.github/actions/prepare
-        with:
-          node-version: "22"
-      - name: Put the pinned pnpm on the path
-        run: corepack enable
-      - run: .ci/run --all
-      - uses: changesets/action@v1
-        with:
-          version: pnpm release:version
-          publish: ${{ needs.nightly.result == 'success' && 'pnpm release:publish' || '' }}
-        env:
-          GITHUB_TOKEN: ${{ secrets.GITHUB_TOKEN }}
-          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
-          NPM_CONFIG_PROVENANCE: "true"
+          node-version: "24"
+      - run: node configs/tooling/with-pnpm.mjs install --frozen-lockfile
+      - run: node configs/tooling/with-pnpm.mjs run release:publish

@@ -33,6 +33,7 @@ const scriptsOf = (seed) => ({
   simulation: ['sim', '--seeds', '1000', '--from', `${seed}`],
   throughput: ['bench', 'throughput', '--quick'],
   installs: ['check:install'],
+  'installs-with-npm-12': ['check:install', '--npm', '12', 'tarball', 'registry', 'git-global'],
   'helper-for-tests': ['check:testing'],
   applications: ['check:applications'],
 })

@@ -20,12 +20,24 @@ test.each([
   ['0.5.0-dev', false],
 ])('the release workflow publishes %s: %s', (version, isPublished) => {
   // The script finds no program, only these two functions.
-  const doubles = 'node() { :; }; changeset() { echo "changeset $*"; }; '
+  const doubles = 'node() { :; }; pnpm() { echo "pnpm $*"; }; '
   const script = doubles + JSON.parse(read('package.json')).scripts['release:publish']
   const env = { PATH: '/nonexistent', npm_package_version: version }
   // pnpm appends the arguments of a script to its text.
-  const { status, stdout } = spawnSync('/bin/sh', ['-c', `${script} --no-git-tag`], { env, encoding: 'utf8' })
-  expect([status, stdout.includes('changeset publish --no-git-tag')]).toEqual([0, isPublished])
+  const { status, stdout } = spawnSync('/bin/sh', ['-c', `${script} --dry-run`], { env, encoding: 'utf8' })
+  expect([status, /^pnpm publish .* --dry-run$/m.test(stdout)]).toEqual([0, isPublished])
+})
+
+test('only the job that publishes can prove its identity to npm, after all others, and without a stored token', () => {
+  const text = read('.github/workflows/release.yml')
+  const { permissions, jobs } = parse(text)
+  const { publish, ...others } = jobs
+  expect(text).not.toContain('secrets.')
+  expect(JSON.stringify([permissions, others])).not.toContain('id-token')
+  expect(publish.permissions['id-token']).toBe('write')
+  expect(publish.needs.toSorted()).toEqual(Object.keys(others).toSorted())
+  expect(publish.if).toBeUndefined()
+  expect(read('CONTRIBUTING.md')).toContain(`--file release.yml --environment ${publish.environment} `)
 })
 
 test('systemd, compose and the chart give a node the same three minutes to stop', () => {
