@@ -1,6 +1,7 @@
 import { parseArgs } from 'node:util'
 import { APPLICATION_OPTIONS, APPLICATION_USAGE } from './application/options.js'
 import { benchApplication } from './bench-application.js'
+import { benchAsleep } from './bench-asleep.js'
 import { benchBlob } from './bench-blob.js'
 import { benchBranch } from './bench-branch.js'
 import { benchCollect } from './bench-collect.js'
@@ -55,6 +56,11 @@ const BENCHMARKS = {
   mixed: { run: benchMixed, runs: 3, what: 'reads and writes over many databases, and failovers, with the targets' },
   traffic: { run: benchTraffic, runs: 1_000, what: 'requests at a fixed rate to so many sleeping customers' },
   idle: { run: benchIdle, runs: 300, what: 'the processor time of so many idle awake databases beside one' },
+  asleep: {
+    run: benchAsleep,
+    runs: 1_000,
+    what: 'memory, processor time and disk of idle databases, beside PostgreSQL',
+  },
   throughput: { run: benchThroughput, runs: 3, what: 'requests a second and processor time, with the goals for them' },
   many: { run: benchMany, runs: 3, what: 'many databases beside one, and beside bare clusters, with the targets' },
   size: { run: benchSize, runs: 3, what: 'the same statements in databases of 1, 20 and 200 MB, with the targets' },

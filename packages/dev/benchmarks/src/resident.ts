@@ -16,6 +16,19 @@ export const memoryOf = (pid: number): number => {
   }
 }
 
+/**
+ * Memory of a process in bytes, with its share of the memory that it has in common with others, such as PostgreSQL's buffers.
+ * The pages of files do not count. This is too slow for sampling.
+ */
+export const proportionalMemoryOf = (pid: number): number => {
+  try {
+    const lines = readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8').matchAll(/^Pss_(?:Anon|Shmem):\s+(\d+)/gm)
+    return [...lines].reduce((sum, [, kibibytes]) => sum + 1_024 * Number(kibibytes), 0)
+  } catch {
+    return 0 // it has ended
+  }
+}
+
 /** What a node and all processes that it has started take now. */
 export const memoryOfNode = (node: TestNode): number =>
   node.running ? processTree(node.pid).reduce((sum, pid) => sum + memoryOf(pid), 0) : 0

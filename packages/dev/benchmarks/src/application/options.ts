@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
+import { findPostgres } from '../postgres.js'
 import { chosen, OptionError, positive, positiveInteger, refuseOthers } from '../throughput/options.js'
-import { findPostgres } from './postgres.js'
 import { DIALECTS } from './reads.js'
 import { KINDS, type Kind, type Shape } from './workload.js'
 

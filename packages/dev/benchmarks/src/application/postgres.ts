@@ -1,68 +1,22 @@
-import { execFileSync, spawn } from 'node:child_process'
-import { chmodSync, existsSync, mkdtempSync, readdirSync, realpathSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { eventually, findPortRanges, startReaper } from '@dbcluster/testkit'
-import pg from 'pg'
+import type pg from 'pg'
+import { CONNECTIONS_PER_DATABASE, startPostgres } from '../postgres.js'
 import { processTree } from '../processor-time.js'
 import type { Statement } from './reads.js'
 import { type Database, type Shape, schemaOf } from './workload.js'
 
-/** Where Debian and Ubuntu install each version. */
-const VERSIONS = '/usr/lib/postgresql'
-/** PostgreSQL refuses to run as root. */
-const NOBODY = 65_534
-const CONNECTIONS_PER_DATABASE = 16
+/** For the standbys and the pool of the administrator. */
+const SPARE_CONNECTIONS = 20
 
-/** The directory of PostgreSQL's programs, if it is installed. */
-export const findPostgres = (): string | undefined => {
-  const versions = existsSync(VERSIONS) ? readdirSync(VERSIONS).sort((a, b) => Number(b) - Number(a)) : []
-  return [...(process.env.PATH ?? '').split(':'), ...versions.map((version) => join(VERSIONS, version, 'bin'))].find(
-    (directory) => ['postgres', 'initdb', 'pg_basebackup'].every((name) => existsSync(join(directory, name))),
-  )
-}
-
-/** Starts a primary and two standbys. A commit waits for one standby, as it does with three replicas of Raft. */
-export const startPostgres = async (names: readonly string[], shape: Shape) => {
-  const root = mkdtempSync(join(realpathSync(tmpdir()), 'dbcluster-test-postgres-'))
-  const { reap } = startReaper(root)
-  const port = (await findPortRanges(1, 3))[0]?.start ?? 0
-  const options = { stdio: 'ignore', cwd: root, ...(process.getuid?.() === 0 && { uid: NOBODY, gid: NOBODY }) } as const
-  const program = (name: string): string => join(findPostgres() ?? '', name)
-  const serve = (at: number): number => {
-    const address = ['-h', '127.0.0.1', '-p', String(port + at), '-k', root]
-    const settings = [
-      '-N',
-      String(20 + CONNECTIONS_PER_DATABASE * names.length),
-      '-c',
-      'synchronous_standby_names=ANY 1 (*)',
-    ]
-    return spawn(program('postgres'), ['-D', join(root, String(at)), ...address, ...settings], options).pid ?? 0
-  }
-  const pools: pg.Pool[] = []
-  const connect = (database: string): pg.Pool => {
-    const limits = { max: CONNECTIONS_PER_DATABASE, idleTimeoutMillis: 0 }
-    const pool = new pg.Pool({ host: '127.0.0.1', port, user: 'app', database, ...limits })
-    pools.push(pool.on('error', () => undefined))
-    return pool
-  }
-  const stop = (): Promise<void> => Promise.all(pools.map((pool) => pool.end())).then(reap)
+/** Starts PostgreSQL with an empty database for each name. */
+export const postgresWith = async (names: readonly string[], shape: Shape) => {
+  const postgres = await startPostgres(SPARE_CONNECTIONS + CONNECTIONS_PER_DATABASE * names.length)
+  const stop = async (): Promise<void> => postgres[Symbol.asyncDispose]()
   try {
-    chmodSync(root, 0o777)
-    execFileSync(program('initdb'), ['-U', 'app', join(root, '0')], options)
-    const servers = [serve(0)]
-    const admin = connect('postgres')
-    await eventually('PostgreSQL answers', () => admin.query('SELECT 1'))
-    for (const at of [1, 2]) {
-      const source = ['-h', '127.0.0.1', '-p', String(port), '-U', 'app']
-      execFileSync(program('pg_basebackup'), [...source, '-R', '-c', 'fast', '-D', join(root, String(at))], options)
-      servers.push(serve(at))
-    }
-    for (const name of names) await admin.query(`CREATE DATABASE ${name}`)
+    for (const name of names) await postgres.admin.query(`CREATE DATABASE ${name}`)
     return {
-      databases: names.map((name) => overPostgres(connect(name))),
+      databases: names.map((name) => overPostgres(postgres.connect(name))),
       schema: [...schemaOf(shape, 'SERIAL PRIMARY KEY'), 'ANALYZE'],
-      pids: () => servers.flatMap(processTree),
+      pids: () => postgres.servers.flatMap(({ pid }) => processTree(pid)),
       [Symbol.asyncDispose]: stop,
     }
   } catch (error) {

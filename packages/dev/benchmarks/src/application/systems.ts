@@ -6,7 +6,7 @@ import { inGroups, startBare, startOurs } from '../throughput/clusters.js'
 import { overLibsql, overRqlite } from './clients.js'
 import { LIMIT_KEY, startLimit } from './limit/start-limit.js'
 import type { ApplicationConfig } from './options.js'
-import { startPostgres } from './postgres.js'
+import { postgresWith } from './postgres.js'
 import { type Database, schemaOf } from './workload.js'
 
 /** Running servers with empty databases. */
@@ -69,7 +69,7 @@ export const SYSTEMS = {
   limit: (config) => limit(config, true),
   unchecked: (config) => limit(config, false),
   bare,
-  postgres: (config) => startPostgres(namesOf(config), config),
+  postgres: (config) => postgresWith(namesOf(config), config),
 } as const satisfies Record<string, (config: ApplicationConfig) => Promise<System>>
 
 /** Makes and fills the tables of each database. */

@@ -149,7 +149,7 @@ const measure = async (run: Run, work: Step['work']): Promise<void> => {
 }
 
 /** The processor time of a node with its processes; 0 if it has just ended. A reading fails when a process exits, so it is repeated. */
-export const processorMsOf = (node: TestNode, attempts = 5): number => {
+export const processorMsOf = (node: Pick<TestNode, 'pid'>, attempts = 5): number => {
   try {
     return treeUsage(node.pid).processorMs
   } catch {

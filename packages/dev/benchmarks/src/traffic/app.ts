@@ -13,7 +13,8 @@ const PROGRESS_EVERY = 1_000
 /** Longer than any limit of the nodes, so that each request ends with their answer. */
 const REQUEST_LIMIT_MS = 90_000
 
-const SCHEMA = [
+/** The table of each customer, in SQL that PostgreSQL takes too. */
+export const SCHEMA = [
   'CREATE TABLE items (id INTEGER PRIMARY KEY, title TEXT NOT NULL, edits INTEGER NOT NULL DEFAULT 0)',
   `WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ${ROWS})
    INSERT INTO items (id, title) SELECT i, 'item number ' || i FROM n`,

@@ -24,7 +24,9 @@ export const TRAFFIC_USAGE = `Of traffic, which exits with 1 when a database has
                     what happens after a third of the last rate's time; the upgrade after a tenth
   --directory DIR   keeps the nodes and their logs there
 
-Of idle, which exits with 1 when its target is missed: --databases, --init, --directory, and --seconds (120)`
+Of idle, which exits with 1 when its target is missed: --databases, --init, --directory, and --seconds (120)
+
+Of asleep, which needs PostgreSQL and 25 MB of disk for each database: --databases and --seconds (120)`
 
 /** The options as they were given. */
 export type TrafficValues = {
