@@ -28,10 +28,15 @@ const COMMANDS = ['dbcluster', 'dbcluster-node', 'dbcluster-gateway']
 const NOTICES = 'dist/THIRD-PARTY-NOTICES.txt'
 const FILES = ['LICENSE', 'Dockerfile', 'compose.yaml', 'dbcluster-node.service']
 
-/** Runs an install. A warning, such as EBADENGINE, is a fault. Of a git URL, npm says that it has no checksum and runs a script. */
+/**
+ * Runs an install. A warning, such as EBADENGINE, is a fault, unless it concerns the machine's own `.npmrc`.
+ * Of a git URL, npm says that it has no checksum and runs a script.
+ */
 const install = (user, cwd, line) => {
   const lines = user.sh(cwd, line).split('\n')
-  const isExpected = (text) => line.includes(GIT_URL) && /skipping integrity check|install-scripts/.test(text)
+  const isExpected = (text) =>
+    /Unknown (user|global) config/.test(text) ||
+    (line.includes(GIT_URL) && /skipping integrity check|install-scripts/.test(text))
   const warnings = lines.filter((text) => /\bwarn/i.test(text) && !isExpected(text))
   if (warnings.length > 0) throw new Error(warnings.join('\n'))
 }
