@@ -24,8 +24,8 @@ database:
   # Replicas of each new database. 1 is for development. With 3, a database survives the loss of one node,
   # with 5 of two.
   replication_factor: 3
-  # How long a database may be unused until it is put to sleep. 0 = never. 30s suits development, 300s or
-  # more suits busy systems.
+  # How long a database may be unused until it is put to sleep. 30s suits development, 300s or more suits busy
+  # systems. 0 = no timeout, but databases still sleep at max_awake. It does not apply to databases of 256 MiB or more.
   hibernation_timeout: 60s
   # Size limit of each database that has no max_size of its own, such as 1GiB. 0 = unlimited.
   max_size: 0
@@ -56,7 +56,7 @@ database:
   # follow_load_after: 30s
   # This node verifies each of its replicas within this time. 0 = only on request.
   # scrub_interval: 168h
-  # How long data_dir/quarantine keeps the directories of deleted and replaced replicas. 0 = forever.
+  # How long data_dir/quarantine keeps the directories of deleted and replaced replicas. 0 = no time limit.
   # quarantine_retention: 168h
 
 discovery:
@@ -129,7 +129,7 @@ discovery:
 #   merge_interval: 15m
 #   # Without a history: how often an awake database is copied. Each is also copied when it falls asleep.
 #   interval: 1h
-#   # Days for which backups are kept. The last one of an existing database always stays.
+#   # Days for which a backup is kept after its database has got a newer one.
 #   retention_days: 30
 
 # http:
@@ -139,7 +139,7 @@ discovery:
 #   processes: 0
 
 # metrics:
-#   # GET /metrics, without authentication. Default: off.
+#   # GET /metrics, /livez and /readyz, without authentication. Default: off.
 #   listen: "127.0.0.1:9100"
 
 # alerts:

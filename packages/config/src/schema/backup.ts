@@ -6,8 +6,7 @@ export const BackupSection = section(
   {
     directory: optionalText({
       description:
-        'An existing directory for backups, which every node must mount. To enable backups, set either ' +
-        'backup.directory or backup.s3_bucket.',
+        'An existing directory for backups, which every node must mount. Backups need either this or s3_bucket.',
     }),
     s3_bucket: optionalText({ description: 'An existing S3 bucket for backups, instead of backup.directory.' }),
     s3_endpoint: text({
@@ -48,9 +47,7 @@ export const BackupSection = section(
     }),
     encrypted_only: flag({
       default: false,
-      description:
-        'If true, nodes refuse unencrypted files in the backup store, because such files could be forged. Encrypt ' +
-        'the existing files before you enable encrypted_only.',
+      description: 'If true, nodes refuse unencrypted files in the backup store. Encrypt the existing files first.',
     }),
     interval: duration(60_000, {
       default: '1h',
@@ -60,17 +57,13 @@ export const BackupSection = section(
     }),
     retention_days: integer(1, 36_500, {
       default: 30,
-      description:
-        'When a database gets a new backup, its previous backup is kept for this many more days. The last backup of ' +
-        'a deleted or replaced database is kept for at least 7 days.',
+      description: 'When a database gets a new backup, its previous backup is kept for this many more days.',
     }),
     history_interval: duration(
       100,
       {
         default: '2s',
-        description:
-          'How often nodes back up new writes, from 100ms to 10m. If all replicas are destroyed, you lose about one ' +
-          'interval of writes.',
+        description: 'How often nodes back up new writes, from 100ms to 10m.',
       },
       600_000,
     ),

@@ -22,9 +22,7 @@ export const httpFields = {
       'quarter of this memory.',
   }),
   tls_cert_file: optionalText({
-    description:
-      'Certificate chain (PEM). If set, the server accepts only HTTPS. The server reloads the file when the file ' +
-      'changes, and on SIGHUP.',
+    description: 'Certificate chain (PEM). If set, the server accepts only HTTPS.',
   }),
   tls_key_file: optionalText({ description: 'Private key (PEM) of tls_cert_file.' }),
   query_timeout: duration(10, {

@@ -28,8 +28,7 @@ export const LimitsSection = section(
     }),
     import_max_size: bytes(1, 1024 ** 5, {
       default: '4GiB',
-      description:
-        "Maximum size of an imported file. An import needs free disk space of several times the file's size.",
+      description: 'Maximum size of an imported file, after decompression.',
     }),
   },
 )

@@ -22,8 +22,8 @@ const NodeSection = section('This node itself.', {
   zone: optionalText({
     format: 'node-name',
     description:
-      'The rack, room or availability zone of this node. The replicas of a database go to different zones where ' +
-      'possible. All nodes without a zone count as being in the same zone.',
+      'The rack, room or availability zone of this node. All nodes without a zone count as being in the same ' +
+      'zone.',
   }),
   data_dir: text({
     default: './data',
@@ -50,18 +50,19 @@ const NodeSection = section('This node itself.', {
 const DatabaseSection = section('The databases that this node creates and hosts.', {
   replication_factor: integer(1, LIMITS.replicationFactor, {
     default: 3,
-    description:
-      'Number of replicas of each database created through this node. Three replicas survive the loss of one node.',
+    description: 'Number of replicas of each database created through this node.',
   }),
   create_on_majority: flag({
     default: false,
     description:
-      'If true, you can create a database while a node is down. The database starts with a majority of its replicas, ' +
-      'such as two of three. Until the third replica is added, writes need both existing replicas.',
+      'If true, you can create a database while a node is down. The database starts with a majority of its ' +
+      'replicas.',
   }),
   hibernation_timeout: duration(0, {
     default: '60s',
-    description: 'Idle time before a database goes to sleep. 0 = never.',
+    description:
+      'Idle time before a database under 256 MiB goes to sleep. 0 = no timeout, but databases still sleep at ' +
+      'max_awake.',
   }),
   max_size: bytes(0, 1024 ** 5, {
     default: '0B',
@@ -76,9 +77,8 @@ const DatabaseSection = section('The databases that this node creates and hosts.
       minimum: 1,
       maximum: 60_000,
       description:
-        'Maximum number of awake replicas on this node. At the limit, another database goes to sleep to make room. ' +
-        "The default depends on the node's CPU cores, memory and port ranges. The default is at most 256 per core, " +
-        'and never above 999.',
+        "Maximum number of awake replicas on this node. The default depends on the node's CPU cores, memory and " +
+        'port ranges. The default is at most 256 per core, and never above 999.',
     }),
   ),
   wakes_at_once: Type.Optional(
@@ -110,13 +110,11 @@ const DatabaseSection = section('The databases that this node creates and hosts.
   }),
   replacement_grace: duration(0, {
     default: '5m',
-    description:
-      'After a node shuts down cleanly, the other nodes wait this long before they replace its replicas. This delay ' +
-      'does not apply after a crash.',
+    description: 'After a node shuts down cleanly, the other nodes wait this long before they replace its replicas.',
   }),
   zone_grace: duration(0, {
     default: '30m',
-    description: 'When all nodes of a zone are silent, repairs wait this long. A zone of one node does not count.',
+    description: 'When all nodes of a zone are silent, repairs wait this long.',
   }),
   replacements_at_once: integer(1, 100, {
     default: 4,
@@ -130,13 +128,15 @@ const DatabaseSection = section('The databases that this node creates and hosts.
   }),
   balance_interval: duration(100, {
     default: '3s',
-    description: 'Pause between two automatic moves of replicas from this node to other nodes.',
+    description:
+      'Pause between two automatic moves of replicas from this node. Small sleeping replicas move without a ' +
+      'pause.',
   }),
   follow_load_after: duration(0, {
     default: '30s',
     description:
-      "The leader is the replica that runs a database's writes. If another replica receives most requests for this " +
-      'long, that replica usually becomes the leader. 0 = never.',
+      "If a follower receives most of a database's requests for this long, it usually becomes the leader. 0 = " +
+      'never.',
   }),
   page_logs_max_size: bytes(0, 1024 ** 5, {
     default: '32GiB',
@@ -146,9 +146,7 @@ const DatabaseSection = section('The databases that this node creates and hosts.
   }),
   page_logs_retention: duration(1_000, {
     default: '24h',
-    description:
-      'How long this node keeps recent changes for embedded replicas. An embedded replica that was offline for ' +
-      'longer downloads the whole database.',
+    description: 'How long this node keeps recent changes for embedded replicas.',
   }),
   scrub_interval: duration(0, {
     default: '168h',
@@ -156,7 +154,7 @@ const DatabaseSection = section('The databases that this node creates and hosts.
   }),
   quarantine_retention: duration(0, {
     default: '168h',
-    description: 'How long the files of deleted and replaced replicas stay in data_dir/quarantine. 0 = forever.',
+    description: 'How long the files of deleted and replaced replicas stay in data_dir/quarantine. 0 = no time limit.',
   }),
 })
 
@@ -213,7 +211,8 @@ const SqlSection = section('Limits for one request of an application. Use the sa
     {
       default: '2ms',
       description:
-        'How long a read, or a step of an open transaction, may run in the process that serves it. Then it moves to another process. 0 moves all.',
+        'How long a read, or a step of an open transaction, may run in the process that serves it, up to 10ms. ' +
+        'Then it moves to another process. 0 moves all.',
     },
     10,
   ),
@@ -222,7 +221,7 @@ const SqlSection = section('Limits for one request of an application. Use the sa
 const MetricsSection = section('Prometheus metrics of this node.', {
   listen: optionalText({
     format: 'host-port',
-    description: 'host:port that serves GET /metrics, without authentication. Default: off.',
+    description: 'host:port that serves /metrics, /livez and /readyz, without authentication. Default: off.',
   }),
 })
 
