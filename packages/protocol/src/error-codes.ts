@@ -9,6 +9,7 @@ const traits = (status: number, retryable = false): ErrorTraits => ({ status, re
 /**
  * Every error code dbcluster reports, with its traits. A code is never reused for another meaning.
  * SQLite's own codes (`SQLITE_CONSTRAINT_UNIQUE`, …) are passed on beside these and behave like `SQL_ERROR`.
+ * After a change, `pnpm generate` updates the list in docs/endpoints.md.
  */
 export const ERROR_CODES = {
   // The caller's input.
