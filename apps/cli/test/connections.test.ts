@@ -46,8 +46,8 @@ test.each(['draft', 'main'])('an operator learns that %s is the missing one of t
   })
 })
 
-test('`keys rotate` finds the data directory of the service', async () => {
-  jest.spyOn(process.stdout, 'write').mockReturnValue(true)
+test('`keys rotate` finds the data directory of the service, and warns before tokens end', async () => {
+  const write = jest.spyOn(process.stdout, 'write').mockReturnValue(true)
   const [dataDir, serviceConfig] = [join(directory, 'service'), join(directory, 'node.yaml')]
   writeFileSync(serviceConfig, `node:\n  data_dir: ${dataDir}\n`)
   const keys = (...words: readonly string[]) => {
@@ -58,4 +58,6 @@ test('`keys rotate` finds the data directory of the service', async () => {
   await keys('make', '--data-dir', dataDir)
   await keys('rotate', 'cluster', 'prepare')
   expect(readdirSync(join(dataDir, 'keys')).filter((name) => name.startsWith('cluster.key'))).toHaveLength(2)
+  await keys('rotate', 'cluster', 'switch')
+  expect(write).toHaveBeenLastCalledWith(expect.stringContaining('`finish` ends the tokens'))
 })

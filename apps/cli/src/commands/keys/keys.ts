@@ -36,7 +36,8 @@ const AFTERWARDS = {
     'accept both keys then. After all have restarted, go on with `switch`.',
   switch:
     'Restart this node, then switch and restart the next one. With the network key: give the new one to gateways and\n' +
-    'applications too, any time before `finish`.',
+    'applications too, any time before `finish`. With the cluster key: `finish` ends the tokens that the old key has\n' +
+    'signed. To let them expire first, wait 24 hours after the last node has switched.',
   finish: 'Restart this node, then finish and restart the next one.',
 } as const satisfies Record<RotationStep, string>
 

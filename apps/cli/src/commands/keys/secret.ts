@@ -9,7 +9,8 @@ import { keyFilesOf, usesSecret } from '../../connection/data-directory.js'
 /** How a node with a secret exchanges its keys. */
 export const ROTATING_A_SECRET =
   'make a NEW one with `dbcluster keys secret`. Then restart the nodes one at a time, in three rounds: with the secret OLD,NEW, ' +
-  'then NEW,OLD, then NEW. Give gateways their two new keys between the first round and the last'
+  'then NEW,OLD, then NEW. Give gateways their two new keys between the first round and the last. ' +
+  'The last round ends the tokens that were made before the second'
 
 /** `dbcluster keys secret`. Its `--data-dir` has no default and no variable, so that it never shows existing keys unasked. */
 export const addSecretCommand = (keys: Command, directory: string): void => {
