@@ -25,7 +25,7 @@ const FAILURES: Readonly<Record<string, string>> = {
   '431': 'The headers are too large',
   '499': 'The caller has disconnected, or the work was cancelled',
   '500': 'It failed inside',
-  '503': 'Nothing was done and it may be tried again; see Retry-After',
+  '503': 'Nothing was done. If the code is retryable, send the request again after Retry-After',
   '504': 'No answer in time; a write may have been applied',
   '507': 'The disk of the node is full',
 }
