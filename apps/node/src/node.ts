@@ -238,6 +238,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     }),
     limits: config.sql,
     maxSizeBytes: config.database.maxSizeBytes,
+    hibernationTimeoutMs: config.database.hibernationTimeoutMs,
     logger,
     nowMs,
     time: clock,

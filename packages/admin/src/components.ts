@@ -40,6 +40,8 @@ export interface AdminComponents extends DatabaseComponents {
   readonly logs: Pick<ReplicaLogs, 'takeImage' | 'replay'> | undefined
   /** The SQLite version of this node's rqlited. A restore warns if the history was written with another version. */
   readonly sqliteVersion: string | undefined
+  /** The idle time before a database without its own `hibernation_timeout` sleeps. If undefined, the network's status has no default settings. */
+  readonly hibernationTimeoutMs: number | undefined
   /** Manages the backups. Undefined if the node has no backup store. */
   readonly backups: Backups | undefined
   /** Answers requests for usage, health and capacity. */

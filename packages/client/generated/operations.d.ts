@@ -1465,6 +1465,23 @@ export interface NetworkStatus {
   readonly level?: number
   /** The sum over the nodes that answer. Absent: nothing is to repair. */
   readonly repairs?: RepairProgress
+  /** What applies on the asked node to a database without its own setting. Absent: that node runs a release before 0.6.0. */
+  readonly defaultSettings?: {
+    /** A duration such as `1m`. With `0`, databases stay awake. */
+    readonly hibernationTimeout: string
+    /** @deprecated Use `hibernationTimeout`. */ readonly hibernation_timeout: string
+    /** In bytes. 0 means no limit. */
+    readonly maxSize: number
+    /** @deprecated Use `maxSize`. */ readonly max_size: number
+  }
+  /** @deprecated Use `defaultSettings`. */ readonly default_settings?: {
+    /** A duration such as `1m`. With `0`, databases stay awake. */
+    readonly hibernationTimeout: string
+    /** @deprecated Use `hibernationTimeout`. */ readonly hibernation_timeout: string
+    /** In bytes. 0 means no limit. */
+    readonly maxSize: number
+    /** @deprecated Use `maxSize`. */ readonly max_size: number
+  }
   /** Present where the node that was asked is not admitted yet, or waits for the upgrade of its network: why, and what to do. */
   readonly waiting?: {
     readonly reason: string

@@ -621,6 +621,12 @@ const NetworkStatus = {
   nodes: { type: "array", items: { type: "object", properties: NodeStatus, required: ["peer_id", "name", "address", "health", "last_seen", "databases", "max_databases", "rqlite_version"] } },
   level: { type: "integer", description: "The level in use (docs/upgrading.md). Absent: the node that was asked runs 0.1.0." },
   repairs: { type: "object", properties: RepairProgress, required: ["waiting", "running", "stuck", "done"], description: "The sum over the nodes that answer. Absent: nothing is to repair." },
+  default_settings: {
+    type: "object",
+    properties: { hibernation_timeout: { type: "string", description: "A duration such as `1m`. With `0`, databases stay awake." }, max_size: { type: "integer", description: "In bytes. 0 means no limit." } },
+    required: ["hibernation_timeout", "max_size"],
+    description: "What applies on the asked node to a database without its own setting. Absent: that node runs a release before 0.6.0.",
+  },
 }
 
 export const DECLARED = {

@@ -1,6 +1,12 @@
 import { admissionWait } from '@dbcluster/coordinator'
 import { effectiveReplicas } from '@dbcluster/metadata'
-import { type NetworkStatus, type NodeStatus, type RepairProgress, readVersion } from '@dbcluster/protocol'
+import {
+  formatDuration,
+  type NetworkStatus,
+  type NodeStatus,
+  type RepairProgress,
+  readVersion,
+} from '@dbcluster/protocol'
 import { peerAnswers, type RequestContext } from '@dbcluster/replica'
 import { readBuild } from '@dbcluster/sql'
 import type { AdminComponents } from '../components.js'
@@ -61,7 +67,7 @@ export const networkStatus = (
 export const answerNetworkStatus = async (node: AdminComponents, context: RequestContext): Promise<NetworkStatus> => {
   const { coordinator, network, remains } = node
   const forOperator = context.principal.operator === true
-  const status = networkStatus(node, forOperator)
+  const status = { ...networkStatus(node, forOperator), ...defaultSettings(node) }
   const drained = status.nodes.filter((one) => one.draining && one.databases === 0 && one.health !== 'unhealthy')
   if (!forOperator || drained.length === 0) return status
   const others = drained.map(({ peer_id }) => peer_id).filter((peerId) => peerId !== network.peerId)
@@ -78,6 +84,14 @@ export const answerNetworkStatus = async (node: AdminComponents, context: Reques
   })
   return { ...status, nodes }
 }
+
+const defaultSettings = ({
+  hibernationTimeoutMs,
+  maxSizeBytes,
+}: AdminComponents): Pick<NetworkStatus, 'default_settings'> =>
+  hibernationTimeoutMs === undefined
+    ? {}
+    : { default_settings: { hibernation_timeout: formatDuration(hibernationTimeoutMs), max_size: maxSizeBytes } }
 
 const databasesOn = (coordinator: AdminComponents['coordinator'], peerId: string): readonly string[] =>
   coordinator

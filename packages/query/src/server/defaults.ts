@@ -35,7 +35,15 @@ export interface QueryComponents
   extends WithOptional<
     Omit<
       NodeComponents,
-      'coordinator' | 'reader' | 'createLeases' | 'countTraffic' | 'isMachineBusy' | 'sync' | 'time' | 'rawForms'
+      | 'coordinator'
+      | 'reader'
+      | 'createLeases'
+      | 'countTraffic'
+      | 'isMachineBusy'
+      | 'sync'
+      | 'time'
+      | 'rawForms'
+      | 'hibernationTimeoutMs'
     >,
     Added | 'backups'
   > {
@@ -53,11 +61,14 @@ export interface QueryComponents
   readonly time?: NodeComponents['time']
   /** @internal */
   readonly rawForms?: NodeComponents['rawForms']
+  /** @internal */
+  readonly hibernationTimeoutMs?: NodeComponents['hibernationTimeoutMs']
 }
 
 /** Supplies defaults for the components that applications written for earlier releases omit. All other code can rely on complete components. */
 export const withDefaults = (given: QueryComponents): NodeComponents => ({
   backups: undefined,
+  hibernationTimeoutMs: undefined,
   jobsDirectory: undefined,
   logs: undefined,
   rawForms: undefined,
