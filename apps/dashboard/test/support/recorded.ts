@@ -122,7 +122,11 @@ const answersFor = (count: number): Answers => {
       may_create: true,
       operator: true,
     }),
-    networkStatus: () => ({ nodes }),
+    // The empty network answers as release 0.5.0 does.
+    networkStatus: () => ({
+      nodes,
+      ...(!isEmpty && { default_settings: { hibernation_timeout: '15m', max_size: 0 } }),
+    }),
     capacity: () => capacity,
     overview: () => ({
       summary: isEmpty
@@ -241,7 +245,7 @@ const answersFor = (count: number): Answers => {
       tables: file
         .prepare('SELECT name, type, sql FROM sqlite_schema')
         .all()
-        .map((table) => ({ ...table, columns: [] })),
+        .map((table) => ({ ...table, columns: rowsOf({ sql: `SELECT * FROM ${table.name}` }).columns })),
     }),
     query: ({ statement }) => rowsOf(statement),
     watch: ({ statement }) => ({ change: { id: 'recorded', result: rowsOf(statement) } }),

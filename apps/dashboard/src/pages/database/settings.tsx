@@ -2,7 +2,6 @@ import type { Settings, SettingsChange } from '@dbcluster/client'
 import {
   effectOf,
   FIRST_SETTINGS_LEVEL,
-  formatMaxSize,
   type NamedSetting,
   SETTING_KINDS,
   SETTING_ROWS,
@@ -10,7 +9,7 @@ import {
 } from '@dbcluster/protocol/client'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import { formatTime } from '../../format.js'
+import { formatTime, UNKNOWN } from '../../format.js'
 import type { DatabaseRef } from '../../routes.js'
 import { useSession } from '../../session.js'
 import { FormDialog } from '../../ui/dialog.js'
@@ -20,6 +19,13 @@ import { LabelsField, readLabels } from '../../ui/labels-field.js'
 import { Card } from '../../ui/page.js'
 import { Table } from '../../ui/table.js'
 import { toast } from '../../ui/toasts.js'
+import {
+  asDefault,
+  type DefaultSettings,
+  describeSizeLimit,
+  describeTimeout,
+  useDefaultSettings,
+} from './default-settings.js'
 import { open } from './open.js'
 
 const SWITCHES = SETTING_ROWS.filter(({ kind }) => kind === 'switch')
@@ -37,6 +43,7 @@ export const SettingsCard = ({
   limitBytes,
 }: SettingsProps & { readonly limitBytes: number | null }): JSX.Element => {
   const [isEditing, setEditing] = useState(false)
+  const defaults = useDefaultSettings()
   // The size limit comes first, with the value that applies. A later setting takes room only while it is set.
   const others = [...TEXTS, ...SWITCHES].filter(
     ({ name, level }) => name !== 'max_size' && (level === FIRST_SETTINGS_LEVEL || settings[name]),
@@ -51,9 +58,8 @@ export const SettingsCard = ({
     <Card title="Settings" actions={edit}>
       <Stats
         of={{
-          [settings.max_size === null ? 'Size limit (default)' : 'Size limit']:
-            limitBytes === null ? 'none' : formatMaxSize(limitBytes),
-          ...Object.fromEntries(others.map((row) => [row.title, figureOf(settings, row)])),
+          [settings.max_size === null ? 'Size limit (default)' : 'Size limit']: describeSizeLimit(limitBytes ?? 0),
+          ...Object.fromEntries(others.map((row) => figureOf(settings, row, defaults))),
         }}
       />
       {labels.length > 0 && (
@@ -67,16 +73,24 @@ export const SettingsCard = ({
           ]}
         />
       )}
-      {isEditing && <SettingsDialog of={of} settings={settings} onClose={() => setEditing(false)} />}
+      {isEditing && (
+        <SettingsDialog of={of} settings={settings} defaults={defaults} onClose={() => setEditing(false)} />
+      )}
     </Card>
   )
 }
 
-const figureOf = (settings: Settings, row: NamedSetting): string => {
+/** The label of a setting, and the value that applies. */
+const figureOf = (
+  settings: Settings,
+  row: NamedSetting,
+  defaults: DefaultSettings | undefined,
+): readonly [string, string] => {
   const value = writtenSetting(settings, row)
-  if (typeof value === 'boolean') return value ? 'yes' : 'no'
-  if (row.kind === 'time') return value === null ? row.default : formatTime(value)
-  return row.kind === 'duration' && value === '0' ? 'never' : (value ?? 'default')
+  if (typeof value === 'boolean') return [row.title, value ? 'yes' : 'no']
+  if (row.kind === 'time') return [row.title, value === null ? row.default : formatTime(value)]
+  if (value !== null) return [row.title, row.kind === 'duration' ? describeTimeout(value) : value]
+  return [`${row.title} (default)`, defaults === undefined ? UNKNOWN : (defaults[row.name] ?? 'not reported')]
 }
 
 /** The settings as the form holds them. */
@@ -89,7 +103,12 @@ const formOf = (settings: Settings): Form => ({
     .join('\n'),
 })
 
-const SettingsDialog = ({ of, settings, onClose }: SettingsProps & { readonly onClose: () => void }): JSX.Element => {
+interface SettingsDialogProps extends SettingsProps {
+  readonly defaults: DefaultSettings | undefined
+  readonly onClose: () => void
+}
+
+const SettingsDialog = ({ of, settings, defaults, onClose }: SettingsDialogProps): JSX.Element => {
   const session = useSession()
   const [before] = useState(() => formOf(settings))
   const [form, setForm] = useState(before)
@@ -111,7 +130,7 @@ const SettingsDialog = ({ of, settings, onClose }: SettingsProps & { readonly on
         <TextField
           key={row.name}
           label={row.title}
-          placeholder={row.default ?? ''}
+          placeholder={asDefault(defaults?.[row.name]) ?? row.default ?? ''}
           hint={hintOf(row)}
           value={String(form[row.name])}
           onChange={setter(row.name)}

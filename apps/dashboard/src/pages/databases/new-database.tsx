@@ -7,6 +7,7 @@ import { FormDialog } from '../../ui/dialog.js'
 import { Checkbox, TextField } from '../../ui/fields.js'
 import { firstLabels, LabelsField } from '../../ui/labels-field.js'
 import { toast } from '../../ui/toasts.js'
+import { asDefault, useDefaultSettings } from '../database/default-settings.js'
 
 /** The fields of a form that name a new database. */
 export interface NameFields {
@@ -69,6 +70,7 @@ export const CreateDialog = ({ onClose }: { readonly onClose: () => void }): JSX
   const [labels, setLabels] = useState('')
   const [maxSize, setMaxSize] = useState('')
   const [isAsleep, setAsleep] = useState(false)
+  const defaults = useDefaultSettings()
   const create = async (): Promise<void> => {
     const ref = read()
     const settings = maxSize.trim() === '' ? undefined : { max_size: maxSize.trim() }
@@ -102,7 +104,7 @@ export const CreateDialog = ({ onClose }: { readonly onClose: () => void }): JSX
         <>
           <TextField
             label="Size limit"
-            placeholder="default"
+            placeholder={asDefault(defaults?.max_size) ?? 'default'}
             hint="Such as 500MiB, or 0 for no limit."
             value={maxSize}
             onChange={setMaxSize}
