@@ -16,6 +16,14 @@ const RATE_FROM_SECONDS = 5
 const rateOf = (count: number, { seconds }: ActivityPoint): number | null =>
   seconds < RATE_FROM_SECONDS ? null : count / seconds
 
+/** A point has the peak of its step, so the last one can be above the present count. */
+const AWAKE: ChartKind = {
+  title: 'Awake databases',
+  format: formatNumber,
+  isCount: true,
+  series: [{ name: 'peak', valueAt: (point) => (point.seconds > 0 ? point.awake : null) }],
+}
+
 const CHARTS: readonly ChartKind[] = [
   {
     title: 'Requests',
@@ -35,12 +43,7 @@ const CHARTS: readonly ChartKind[] = [
       { name: 'p99', valueAt: (point) => point.p99_ms, isDashed: true },
     ],
   },
-  {
-    title: 'Awake databases',
-    format: formatNumber,
-    isCount: true,
-    series: [{ valueAt: (point) => (point.seconds > 0 ? point.awake : null) }],
-  },
+  AWAKE,
   { title: 'Time to wake', format: formatMs, series: [{ valueAt: (point) => point.wake_ms }] },
 ]
 
@@ -57,8 +60,14 @@ const PERIODS = [
   ['day', 'Day'],
 ] as const
 
+interface ActivityProps {
+  readonly period: ActivityPeriod
+  /** The count of awake databases in the page's headline. Their chart ends with it, so the two cannot differ. */
+  readonly awake: number
+}
+
 /** Charts of the last hour or day. */
-export const Activity = ({ period }: { readonly period: ActivityPeriod }): JSX.Element => {
+export const Activity = ({ period, awake }: ActivityProps): JSX.Element => {
   const resource = useResource(
     (session, signal) => session.client().network.activity(period, { signal }),
     [period],
@@ -73,7 +82,7 @@ export const Activity = ({ period }: { readonly period: ActivityPeriod }): JSX.E
         {() => (
           <div class="charts">
             {CHARTS.map((kind) => (
-              <Chart key={kind.title} kind={kind} points={points} />
+              <Chart key={kind.title} kind={kind} points={points} present={kind === AWAKE ? awake : undefined} />
             ))}
           </div>
         )}

@@ -34,7 +34,9 @@ export const OverviewPage = ({ query }: { readonly query: URLSearchParams }): JS
             ))}
             <ReplicaMapCard databases={value.databases.total} />
             <div class={who.databases === null ? 'columns' : undefined}>
-              {who.databases === null && <Activity period={query.get('period') === 'day' ? 'day' : 'hour'} />}
+              {who.databases === null && (
+                <Activity period={query.get('period') === 'day' ? 'day' : 'hour'} awake={value.databases.awake} />
+              )}
               <Events events={value.events.slice(0, EVENTS_SHOWN)} />
             </div>
             {value.scrub && <ScrubCard status={value.scrub} onChanged={overview.reload} />}
