@@ -14,7 +14,7 @@ import { MoveButton } from './move.js'
 import { open } from './open.js'
 import { SettingsCard } from './settings.js'
 
-/** Usage, settings, replicas, and how to connect. */
+/** How to connect, and then usage, settings and replicas. */
 export const About = ({
   of,
   status,
@@ -23,12 +23,12 @@ export const About = ({
   readonly status: DatabaseStatusResult
 }): JSX.Element => (
   <>
+    <Connect of={of} />
     <Usage of={of} />
     {status.settings && (
       <SettingsCard of={of} settings={status.settings} limitBytes={status.size_limit_bytes ?? null} />
     )}
     <Replicas of={of} status={status} />
-    <Connect of={of} />
   </>
 )
 
