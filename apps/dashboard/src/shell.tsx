@@ -1,7 +1,6 @@
 import type { JSX } from 'preact'
 import { useEffect, useRef } from 'preact/hooks'
 import { useModule } from './hooks.js'
-import { CapacityPage } from './pages/capacity.js'
 import { DatabasesPage } from './pages/databases/databases.js'
 import { JobsPage } from './pages/jobs.js'
 import { KeysPage } from './pages/keys.js'
@@ -112,7 +111,7 @@ const View = ({ route }: { readonly route: Route }): JSX.Element => {
     case 'nodes':
       return <NodesPage />
     case 'capacity':
-      return <CapacityPage query={route.query} />
+      return <CapacityView query={route.query} />
     case 'keys':
       return <KeysPage />
     case 'jobs':
@@ -135,6 +134,12 @@ const QueryManyView = ({ query }: Pick<Route, 'query'>): JSX.Element => (
 const MigrationsView = ({ query }: Pick<Route, 'query'>): JSX.Element => (
   <Loaded resource={useModule(() => import('./pages/fleet/migrations.js'))}>
     {({ MigrationsPage }) => <MigrationsPage query={query} />}
+  </Loaded>
+)
+
+const CapacityView = ({ query }: Pick<Route, 'query'>): JSX.Element => (
+  <Loaded resource={useModule(() => import('./pages/capacity.js'))}>
+    {({ CapacityPage }) => <CapacityPage query={query} />}
   </Loaded>
 )
 
