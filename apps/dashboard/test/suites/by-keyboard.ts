@@ -211,6 +211,34 @@ export const byKeyboard = ({ client, openTab }: Setting): void =>
       expect(tab.page.url()).toMatch(/#\/keys$/)
     })
 
+    test('the editor lists the tables, follows its own changes, and inserts names in quotes', async () => {
+      const tab = await openTab(`${STORE}/sql`)
+      const lines = tab.page.getByRole('treeitem')
+      await lines.first().waitFor()
+      const [name, quoted] = [`a "b". ${HTML}`, `"a ""b"". ${HTML}"`]
+      // The list also follows a script that fails later.
+      await tab.runSql(
+        `CREATE TABLE ${quoted} (id, "order"); INSERT INTO ${quoted} VALUES (1, 'found'); SELECT nothing`,
+      )
+      await lines.nth(2).waitFor()
+      expect(await lines.allTextContents()).toEqual([name, 'customers', 'orders'])
+      await tab.typeSql('SELECT')
+      await tab.reach('Find a table or column')
+      await tab.press('Tab', 'ArrowRight')
+      await lines.nth(4).waitFor()
+      await tab.press('ArrowRight', 'ArrowDown', 'Enter')
+      await tab.type(' FROM')
+      await tab.press('Escape')
+      await tab.reach('order')
+      await tab.press('ArrowLeft', 'Enter', 'Control+Enter')
+      await tab.shows('1 statement done.')
+      expect(await tab.page.getByRole('textbox', { name: 'SQL' }).innerText()).toBe(`SELECT "order" FROM ${quoted}`)
+      expect([await tab.cells(), await tab.page.locator('img:not(.cm-widgetBuffer)').count()]).toEqual([[['found']], 0])
+      await tab.checkNarrow('table-list')
+      await tab.runSql(`DROP TABLE ${quoted}`)
+      await lines.nth(2).waitFor({ state: 'detached' })
+    })
+
     test('a token is made for one database', async () => {
       const tab = await openTab(STORE)
       await tab.reach('Create token')

@@ -14,6 +14,7 @@ import { bracketMatching, HighlightStyle, syntaxHighlighting } from '@codemirror
 import { Compartment, type Extension } from '@codemirror/state'
 import { EditorView, keymap, lineNumbers, placeholder } from '@codemirror/view'
 import type { TableSchema } from '@dbcluster/client'
+import { quoteIdentifier } from '@dbcluster/sql'
 import { tags } from '@lezer/highlight'
 
 /** What an editor begins with, and what it reports. */
@@ -30,6 +31,8 @@ export interface Editor {
   chosenText(): string
   /** Replaces the text. The user can undo that. */
   setText(text: string): void
+  /** Puts the name of a table or column in place of the selection, in quotes, and takes the focus. */
+  insertName(name: string): void
   /** What completion offers. */
   setTables(tables: readonly TableSchema[]): void
   destroy(): void
@@ -73,10 +76,21 @@ export const createEditor = (host: HTMLElement, { text, onChange, onRun }: Edito
       view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert } })
       view.focus()
     },
+    insertName: (name) => {
+      const { state } = view
+      const { from, to } = state.selection.main
+      const [before, after] = [state.sliceDoc(Math.max(0, from - 1), from), state.sliceDoc(to, to + 1)]
+      const insert = `${gapBeside(before)}${quoteIdentifier(name)}${gapBeside(after)}`
+      view.dispatch(state.replaceSelection(insert), { scrollIntoView: true, userEvent: 'input' })
+      view.focus()
+    },
     setTables: (tables) => view.dispatch({ effects: language.reconfigure(languageFor(tables)) }),
     destroy: () => view.destroy(),
   }
 }
+
+/** A space, unless the neighbouring character separates names by itself. SQLite would read `"a""b"` as one name. */
+const gapBeside = (character: string): string => (/^[\s.,;()]?$/.test(character) ? '' : ' ')
 
 /** Offers keywords, tables, and columns: all of them anywhere, and those of one table after its dot. */
 const languageFor = (tables: readonly TableSchema[]): Extension => {

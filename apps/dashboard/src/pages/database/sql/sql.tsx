@@ -10,6 +10,7 @@ import { toast } from '../../../ui/toasts.js'
 import { open, openExisting } from '../open.js'
 import { Result } from './results.js'
 import { explain, type Outcome, runSteps, stepsOf } from './script.js'
+import { TableList } from './table-list.js'
 import { useEditor } from './use-editor.js'
 
 const HISTORY_MAX = 30
@@ -25,7 +26,7 @@ interface Run {
   readonly summary: string
 }
 
-/** The SQL editor. The tab remembers its text and its history. */
+/** The SQL editor, with the list of tables. The tab remembers its text and its history. */
 export const Sql = ({ of }: { readonly of: DatabaseRef }): JSX.Element => {
   const session = useSession()
   const [draftName, historyName] = [`draft ${of.app} ${of.database}`, `history ${of.app} ${of.database}`]
@@ -75,7 +76,7 @@ export const Sql = ({ of }: { readonly of: DatabaseRef }): JSX.Element => {
 
   const hidden = Math.max(0, last.outcomes.length - RESULTS_SHOWN)
   return (
-    <>
+    <div class="workbench">
       <div class="card flush editor">
         <div ref={host} />
         <div class="toolbar">
@@ -96,26 +97,29 @@ export const Sql = ({ of }: { readonly of: DatabaseRef }): JSX.Element => {
           </span>
         </div>
       </div>
-      <Failure error={action.error} />
-      {hidden > 0 && <p class="dim">The first {formatCount(hidden, 'result')} are not shown.</p>}
-      {last.outcomes.slice(hidden).map((outcome, at) => (
-        <Result key={`${last.number} ${hidden + at}`} outcome={outcome} name={of.database} />
-      ))}
-      {history.length > 0 && (
-        <details>
-          <summary>History of this tab</summary>
-          <ol class="history">
-            {history.map((script) => (
-              <li key={script}>
-                <button type="button" class="quiet" onClick={() => editor.current?.setText(script)}>
-                  <code>{script.slice(0, 300)}</code>
-                </button>
-              </li>
-            ))}
-          </ol>
-        </details>
-      )}
-    </>
+      <TableList schema={schema} onPick={(name) => editor.current?.insertName(name)} />
+      <div class="stack">
+        <Failure error={action.error} />
+        {hidden > 0 && <p class="dim">The first {formatCount(hidden, 'result')} are not shown.</p>}
+        {last.outcomes.slice(hidden).map((outcome, at) => (
+          <Result key={`${last.number} ${hidden + at}`} outcome={outcome} name={of.database} />
+        ))}
+        {history.length > 0 && (
+          <details>
+            <summary>History of this tab</summary>
+            <ol class="history">
+              {history.map((script) => (
+                <li key={script}>
+                  <button type="button" class="quiet" onClick={() => editor.current?.setText(script)}>
+                    <code>{script.slice(0, 300)}</code>
+                  </button>
+                </li>
+              ))}
+            </ol>
+          </details>
+        )}
+      </div>
+    </div>
   )
 }
 
