@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { type Coordinator, type CoordinatorInit, createCoordinator } from '@dbcluster/coordinator'
 import { createMemoryDisk, createMemoryStore } from '@dbcluster/metadata'
 import { createNetPortProbe, createPortAllocator } from '@dbcluster/ports'
-import { errorTraits, type Logger, toDbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, errorTraits, type Logger, toDbClusterError } from '@dbcluster/protocol'
 import { QueryGates } from '@dbcluster/query'
 import {
   createReplicaHost,
@@ -28,6 +28,8 @@ export interface LocalNode {
   readonly replicas: ReplicaHost
   /** Writes a SQLite file that a database may begin from. @returns its id */
   writeSeed(content: Uint8Array): Promise<string>
+  /** From now on, the metadata store refuses each write. */
+  fillDisk(): void
   /** Ends at once, as far as the others can tell. Its rqlited processes end too. */
   kill(): Promise<void>
 }
@@ -123,7 +125,10 @@ export const createLocalNetwork = async (config: Partial<CoordinatorInit> = {}):
       await writeFile(join(dataDir, 'seeds', `${seed}.sqlite`), content)
       return seed
     }
-    const node: LocalNode = { peerId, dataDir, coordinator, replicas, writeSeed, kill }
+    const fillDisk = (): void => {
+      store.write = () => Promise.reject(new DbClusterError('STORE_WRITE_FAILED', `no space left in ${dataDir}`))
+    }
+    const node: LocalNode = { peerId, dataDir, coordinator, replicas, writeSeed, fillDisk, kill }
     running.set(peerId, node)
     return node
   }

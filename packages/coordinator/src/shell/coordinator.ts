@@ -1,7 +1,6 @@
 import type { IncomingMessage } from '@dbcluster/network'
 import {
   createNodeMessageChecker,
-  type DbClusterError,
   METADATA_TOPIC,
   NODE_PROTOCOL,
   type NodeInfo,
@@ -47,6 +46,7 @@ export class Coordinator extends CoordinatorView {
   readonly #pool = new ValuePool()
   readonly #encode = createEncoder()
   #backupStore: string | undefined
+  #hasStoreFailed = false
   #unsubscribe: (() => void)[] = []
   #cancelTimer: () => void = () => {}
 
@@ -113,18 +113,17 @@ export class Coordinator extends CoordinatorView {
     this.#cancelTimer()
     await this.#performer.close()
     this.core = undefined
-    this.#refuseCallers(isStopping())
+    this.#refuseCallers()
   }
 
   /**
    * Sends one of the {@link CallerRequests} to the core, and waits for the answer.
-   * @throws DbClusterError `SHUTTING_DOWN`, `STORE_WRITE_FAILED`, or the request's own error; `OUTCOME_UNKNOWN` if this node
-   *   stops during a change
+   * @throws DbClusterError `SHUTTING_DOWN`, or the request's own error; `OUTCOME_UNKNOWN` if this node stops during a change
    */
   async ask<K extends CallerRequest['kind']>(
     request: CallerRequest & { readonly kind: K },
   ): Promise<ReturnType<CallerRequests[K]>> {
-    if (this.core === undefined) throw isStopping()
+    if (this.core === undefined || this.#hasStoreFailed) throw isStopping()
     const askId = this.#components.randomHex(16)
     const result = await new Promise<CallerResult>((resolve) => {
       this.#callers.set(askId, { kind: request.kind, answer: resolve })
@@ -154,8 +153,8 @@ export class Coordinator extends CoordinatorView {
   }
 
   /** Fails all waiting callers, because the core has stopped. */
-  #refuseCallers(error: DbClusterError): void {
-    for (const { kind, answer } of this.#callers.values()) answer({ ok: false, error: interrupted(kind, error) })
+  #refuseCallers(): void {
+    for (const { kind, answer } of this.#callers.values()) answer({ ok: false, error: interrupted(kind) })
     this.#callers.clear()
   }
 
@@ -205,8 +204,9 @@ export class Coordinator extends CoordinatorView {
 
   #onStoreFailed(error: unknown): void {
     this.#components.logger.error('The metadata store cannot be written: this node stops', { error: String(error) })
-    const failure = toDbClusterError(error)
-    this.#refuseCallers(failure)
-    this.#components.onStoreFailed?.(failure)
+    this.#hasStoreFailed = true
+    // The store's error is for the operator. A caller can go on at another node.
+    this.#refuseCallers()
+    this.#components.onStoreFailed?.(toDbClusterError(error))
   }
 }

@@ -28,13 +28,12 @@ const MAY_GO_ON: Readonly<Record<CallerRequest['kind'], boolean>> = {
 }
 
 /** The error of a request that was in progress when this node stopped. */
-export const interrupted = (kind: CallerRequest['kind'], cause: DbClusterError): DbClusterError =>
+export const interrupted = (kind: CallerRequest['kind']): DbClusterError =>
   MAY_GO_ON[kind]
-    ? new DbClusterError('OUTCOME_UNKNOWN', `the change has begun, and may still take effect: ${cause.message}`, {
+    ? new DbClusterError('OUTCOME_UNKNOWN', 'the change has begun, and may still take effect: this node is stopping', {
         hint: 'check the state through another node, then repeat the request if need be',
-        cause,
       })
-    : cause
+    : isStopping()
 
 /** The error of a request that arrives when this node has stopped. */
 export const isStopping = (): DbClusterError =>
