@@ -259,6 +259,7 @@ withChromium('the dashboard over real nodes', () => {
   test('settings are shown and changed, a bad value is explained, and a label stays text', async () => {
     const database = await client.database('limited')
     const tab = await openTab(`${url}/#/databases/demo/limited`, cluster.key)
+    await tab.page.locator('.stats div', { hasText: 'Sleeps after (default)' }).getByText('6s').waitFor()
     await tab.button('Change settings').click()
     await tab.fill('Size limit', 'lots')
     await tab.fill(/^Labels/, `plan=pro\nnote=${HTML}`)
@@ -462,6 +463,7 @@ withChromium('the dashboard over real nodes', () => {
     )
     await rows?.shows('awake')
     await tabs[addresses.indexOf('/databases/demo/my-shop/rows')]?.shows('1–1 of 1')
+    await tabs[addresses.indexOf('/databases/demo/my-shop/sql')]?.page.getByRole('treeitem').waitFor()
     expect(await shop.usage()).toMatchObject({ wakes: before.wakes, reads: before.reads })
     expect(cluster.rqliteds()).toEqual([])
     for (const tab of tabs) expect(await tab.page.getByRole('alert').allInnerTexts()).toEqual([])

@@ -25,6 +25,22 @@ const VIEWS = [
 /** CI sees the empty pages only narrow, where they have less room. */
 const CASES = [0, 10_000].flatMap((count) => [1_360, 390].map((width) => ({ count, width }))).slice(PLAYS_ALL ? 0 : 1)
 
+/** An hour that has a label at each end of its time axis, long values, a peak above the present count, and only early wakes. */
+const answerActivity = async ({ page }: Tab): Promise<void> => {
+  const points = Array.from({ length: 61 }, (_, minute) => ({
+    at: new Date(2030, 0, 31, 19, minute).toISOString(),
+    seconds: minute < 60 ? 60 : 5,
+    requests: 900_000,
+    errors: 0,
+    p50_ms: 1,
+    p99_ms: 9,
+    awake: 900,
+    wakes: minute < 30 ? 1 : 0,
+    wake_ms: minute < 30 ? 400 : null,
+  }))
+  await page.route('**/activity*', (route) => route.fulfill({ json: { step_seconds: 60, silent_nodes: [], points } }))
+}
+
 // DBCLUSTER_SCREENSHOTS=DIR keeps a picture of each.
 withChromium('the pages over recorded answers', () => {
   let browser: Browser
@@ -105,6 +121,80 @@ withChromium('the pages over recorded answers', () => {
       await tab.button('Previous').click()
       await tab.shows('old-customer-00049')
       expect(await elements()).toBeLessThan(1_500)
+    }))
+
+  test('the chart of awake databases ends with the count of the headline, and an old figure has its time', () =>
+    withTab({ count: 10_000, width: 1_360 }, async (tab) => {
+      await answerActivity(tab)
+      await tab.signIn('any')
+      const [, awake] = /(\d+) are awake/.exec(await tab.page.locator('.verdict p').innerText()) ?? []
+      const heading = (title: string) => tab.page.locator('figcaption', { hasText: title })
+      expect(await heading('Awake databases').locator('strong').innerText()).toBe(`${awake} now`)
+      expect(await heading('Time to wake').innerText()).toMatch(/^Time to wake at \d\d:\d\d\s+400 ms$/)
+      await tab.page.getByRole('img', { name: 'Awake databases' }).locator('.u-over').hover()
+      await tab.shows('900 peak')
+    }))
+
+  test.each([1_360, 1_130, 390])('at %i pixels, no label of a chart is clipped', (width) =>
+    withTab({ count: 0, width }, async (tab) => {
+      const drawn = await tab.page.evaluateHandle(() => {
+        const labels: { text: string; isWhole: boolean; isAtEnd: boolean }[] = []
+        const { fillText } = CanvasRenderingContext2D.prototype
+        CanvasRenderingContext2D.prototype.fillText = function (text, x, y) {
+          const { actualBoundingBoxLeft: left, actualBoundingBoxRight: right } = this.measureText(text)
+          const room = this.canvas.width - x - right
+          labels.push({ text, isWhole: x >= left && room >= 0, isAtEnd: room < 5 })
+          fillText.call(this, text, x, y)
+        }
+        return labels
+      })
+      await answerActivity(tab)
+      await tab.signIn('any')
+      await tab.page.waitForFunction((labels) => labels.filter(({ isAtEnd }) => isAtEnd).length >= 4, drawn)
+      expect((await drawn.jsonValue()).filter(({ isWhole }) => !isWhole)).toEqual([])
+      await tab.check(`${width}-labels`)
+    }),
+  )
+
+  test('a database leads with Connect, and a default setting shows its value', () =>
+    withTab({ count: 10_000, width: 1_360 }, async (tab) => {
+      await tab.signIn('any')
+      await tab.go(DATABASE)
+      await tab.shows('Rows returned')
+      expect(await tab.page.locator('main h2').allInnerTexts()).toEqual(['Connect', 'Usage', 'Settings', 'Replicas'])
+      const figure = tab.page.locator('.stats div', { hasText: 'Sleeps after (default)' })
+      await figure.getByText('15m').waitFor()
+      await tab.button('Change settings').click()
+      await tab.page.getByPlaceholder('15m (default)').waitFor()
+      await tab.go('#/databases')
+      await tab.button('Create database').click()
+      await tab.page.getByPlaceholder('none (default)').waitFor()
+
+      await tab.page.route('**/v1/network/status', (route) => route.fulfill({ json: { nodes: [] } }))
+      await tab.go(DATABASE)
+      await figure.getByText('not reported').waitFor()
+    }))
+
+  test('on a narrow screen, the editor lists hundreds of tables, and finds a column', () =>
+    withTab({ count: 0, width: 390 }, async (tab) => {
+      const tables = Array.from({ length: 600 }, (_, at) => ({
+        name: `table_${599 - at}_${'long'.repeat(at % 20)}`,
+        type: 'table',
+        sql: '',
+        columns: ['id', `only_in_${599 - at}`],
+      }))
+      await tab.page.route('**/v1/database/schema*', (route) => route.fulfill({ json: { tables, meta: {} } }))
+      await tab.signIn('any')
+      await tab.go(`${DATABASE}/sql`)
+      await tab.page.getByText('Tables 600').click()
+      const lines = tab.page.getByRole('treeitem')
+      await lines.first().press('End')
+      expect([await lines.count(), await tab.focused()]).toEqual([600, 'table_599_'])
+      await tab.check('many-tables')
+      await tab.page.getByLabel('Find a table or column').fill('IN_599')
+      await tab.page.getByRole('treeitem', { name: 'only_in_599' }).click()
+      expect(await lines.allInnerTexts()).toEqual(['table_599_', 'only_in_599'])
+      expect(await tab.page.getByRole('textbox', { name: 'SQL' }).innerText()).toBe('"only_in_599"')
     }))
 
   test('typing over a selection that the browser has just made breaks no policy', () =>
