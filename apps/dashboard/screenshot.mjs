@@ -33,6 +33,9 @@ try {
   const page = await browser.newPage({ viewport: { width: 1280, height: 820 }, deviceScaleFactor: 1.5 })
   await page.goto(link)
   await page.locator('.plot canvas').last().waitFor()
+  // Notices above the map push the charts down.
+  const { y, height } = await page.locator('.columns').boundingBox()
+  await page.setViewportSize({ width: 1280, height: Math.ceil(y + height) + 12 })
   await page
     .locator('.cells')
     .first()
