@@ -104,6 +104,26 @@ describe('at level 6', () => {
     expect(recover(peerId)).toMatchObject({ ok: false, error: { code: 'CONFLICT' } })
   })
 
+  describe('a late answer about the store that a node had before its present one', () => {
+    const answerLate = (node: LocalNode, count: number): void => {
+      const member = { peerId: 'NodeC', incarnation: 'f'.repeat(16) }
+      node.knowsLevelOf('NodeA')
+      node.dispatch({ type: 'messageReceived', from: 'NodeA', message: { type: 'NODE_COUNT', member, count } })
+      cluster.pass(30_000)
+    }
+
+    test('does not make its disk old', () => {
+      for (const one of NODES) startAt(one, 3)
+      answerLate(cluster.node('NodeC'), 9)
+      expect([givenUp(), cluster.node('NodeC').core.mayVote]).toEqual([[], true])
+    })
+
+    test('does not confirm its disk', () => {
+      answerLate(startAt('NodeC', 3), 0)
+      expect(cluster.node('NodeC').core.mayVote).toBe(false)
+    })
+  })
+
   test('an old disk confirms no other one', () => {
     const [, middle] = [startAt('NodeA', 3), startAt('NodeB', 6)]
     cluster.pass(30_000)

@@ -91,9 +91,12 @@ export class SetBack extends Part {
   }
 
   onCount(from: string, { member, count, starts, sender }: NodeMessageOf<'NODE_COUNT'>): void {
+    const { self } = this.context
+    // A late answer about this node's previous store says nothing about the present one.
+    if (member.peerId === self.peerId && member.incarnation !== self.incarnation) return
     const [theirs, known] = [{ count, ...(starts && { starts }) }, this.#countOf(member)]
     if (sender !== undefined) this.#doubts.onHeard(from, sender)
-    if (member.peerId !== this.context.self.peerId) {
+    if (member.peerId !== self.peerId) {
       if (this.#doubts.compare(from, known, theirs) && count > known.count) this.#remember({ member, ...theirs })
       this.#judgeForks()
       // The answer would stop the sender, and with it a majority that may have acknowledged writes since.
