@@ -105,6 +105,16 @@ describe('an empty node', () => {
     expect(membersOf(cluster.node('NodeE'))).toEqual([...kept, 'NodeE'])
   })
 
+  test('advises to wait, although it does not know the name of the dead member yet', () => {
+    const cluster = founded()
+    cluster.drop('NodeA')
+    cluster.hold = ({ to, message }) =>
+      to === 'NodeD' && message.type.startsWith('METADATA_') && JSON.stringify(message).includes('NodeA')
+    const node = start(cluster, 'NodeD', 'one')
+    cluster.pass(5_000)
+    expect(waitOf(node).advice).toMatch(/^wait: this node replaces/)
+  })
+
   test('replaces a member that is no founder', () => {
     const cluster = founded()
     start(cluster, 'NodeD', 'four')

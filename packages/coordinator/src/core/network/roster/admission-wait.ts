@@ -65,17 +65,31 @@ export const riskOfAdmission = (
   }
 }
 
-/** Why a node waits for a member of its own name. Undefined without a majority, which is the first obstacle. */
+/** Why a node waits for a member that has, or may have, its own name. Undefined without a majority, which is the first obstacle. */
 export const nameWait = (
   context: CoreContext,
-  { peerId, isReplaceable }: Namesake,
+  namesake: Namesake | undefined,
   mayReplace: boolean,
 ): AdmissionWait | undefined => {
   if (!context.isMajorityWithUs(context.connected)) return undefined
+  if (namesake === undefined) return mayReplace ? unknownNameWait(context) : undefined
+  const { peerId, isReplaceable } = namesake
   const reason = `the member ${context.labelOf(peerId)} has the name of this node`
   if (context.isLive(peerId))
     return { reason: `${reason}, and is up`, advice: 'stop one of the two, or give this node another node.name' }
   if (isReplaceable && mayReplace)
     return { reason, advice: 'wait: this node replaces that member when a majority has missed it' }
   return { reason, advice: 'if that member will not come back, remove it with `dbcluster node forget`' }
+}
+
+/** An empty node knows the roster before the records of its members. It cannot tell yet whether a dead member has its name. */
+const unknownNameWait = (context: CoreContext): AdmissionWait | undefined => {
+  const unknown = context.members.find(({ peerId }) => !context.isLive(peerId) && !context.table.node(peerId))
+  return (
+    unknown && {
+      reason: `the member ${context.labelOf(unknown.peerId)} is down, and may have the name of this node`,
+      advice:
+        'wait: this node replaces a dead member of its name. If the member has another name, start it, or remove it with `dbcluster node forget`',
+    }
+  )
 }

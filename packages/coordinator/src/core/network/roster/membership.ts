@@ -52,7 +52,7 @@ export class Membership extends Part {
   get wait(): AdmissionWait {
     const { roster, connected, self } = this.context
     const namesake = namesakeOf(this.context, self.peerId)
-    const own = namesake && nameWait(this.context, namesake, this.#mayReplace)
+    const own = nameWait(this.context, namesake, this.#mayReplace)
     return this.#components.founding.wait ?? own ?? admissionWait(roster, [...connected], this.#labelOf, self.peerId)
   }
 
