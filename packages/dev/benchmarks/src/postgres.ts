@@ -50,7 +50,8 @@ export const startPostgres = async (maxConnections: number): Promise<Postgres> =
     pools.push(pool.on('error', () => undefined))
     return pool
   }
-  const stop = (): Promise<void> => Promise.all(pools.map((pool) => pool.ending || pool.end())).then(reap)
+  const stop = (): Promise<void> =>
+    Promise.all(pools.filter(({ ending }) => !ending).map((pool) => pool.end())).then(reap)
   try {
     chmodSync(root, 0o777)
     execFileSync(program('initdb'), ['-U', 'app', join(root, '0')], options)
