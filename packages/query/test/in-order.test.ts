@@ -13,7 +13,8 @@ const run = async ({ itemMs, itemBytes = 0, ...budget }: Partial<Budget> & { ite
     running -= 1
     return itemBytes
   }).then((count) => ({ count, most, running }))
-  await jest.runAllTimersAsync()
+  // Other files share this process, and their repeating timers would never let `runAllTimers` end.
+  await jest.advanceTimersByTimeAsync(2_000)
   return done
 }
 
