@@ -26,7 +26,7 @@ export const TRAFFIC_USAGE = `Of traffic, which exits with 1 when a database has
 
 Of idle, which exits with 1 when its target is missed: --databases, --init, --directory, and --seconds (120)
 
-Of asleep, which needs PostgreSQL and 25 MB of disk for each database: --databases and --seconds (120)`
+Of asleep, which needs PostgreSQL and 35 MB of disk for each database: --databases and --seconds (120)`
 
 /** The options as they were given. */
 export type TrafficValues = {
