@@ -18,3 +18,6 @@ test.each([
   ['a log that still has its first entry does not pass for the abandoned time', 301],
   ['a log that differs only within a gap begins a new lineage', 171],
 ])('after a set-back, %s', (_, seed) => playHistoryModel(seed, 1))
+
+test('a log that is cut at the end of the store before its comparison spoils only the moments of that set-back', () =>
+  playHistoryModel(263911443, 1))

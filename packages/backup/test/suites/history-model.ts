@@ -44,6 +44,10 @@ class Play {
   readonly #setBacksMs: number[] = []
   /** When a database ended that its nodes may not have compared with the store since a set-back. */
   readonly #uncomparedMs: number[] = []
+  /** How many set-backs the nodes had found before the last one. */
+  #foundBefore = 0
+  /** The set-backs after which a log was cut at the end of the store, before any node had found them. */
+  readonly #cutEarlyMs: number[] = []
   /** Of 100 calls to the store. */
   #failing = 0
 
@@ -100,7 +104,7 @@ class Play {
       renew: [2, () => net.nodes.has(2) && net.renewReplica(2)],
       stop: [2, (id) => net.nodes.size > 2 && net.stop(id)],
       start: [3, () => net.start(this.#random(3))],
-      cut: [1, () => lose(() => net.snapshot({ ignoresHolds: true }))],
+      cut: [1, () => lose(() => this.#cut())],
       recover: [1, () => lose(() => net.recover())],
       copyDisks: [
         2,
@@ -153,9 +157,35 @@ class Play {
     await this.#wait(HOUR_MS)
     this.#failing = failing
     this.#goBack()
+    this.#foundBefore = this.#found
     this.#setBacksMs.push(net.nowMs)
     this.#lossesMs.push(net.nowMs)
     this.#truth.push({ fromMs: net.nowMs, content: net.database().contentAt() })
+  }
+
+  /** How many set-backs the nodes have found. */
+  get #found(): number {
+    return this.#net.warnings.filter(({ message }) => message.includes('were set back')).length
+  }
+
+  #cut(): void {
+    const setBackMs = this.#setBacksMs.at(-1)
+    if (setBackMs !== undefined && this.#found === this.#foundBefore && this.#endsWithStore())
+      this.#cutEarlyMs.push(setBackMs)
+    this.#net.snapshot({ ignoresHolds: true })
+  }
+
+  /** Whether the log ends at the index at which the stored one does. A cut at another index leaves a gap, or entries to compare. */
+  #endsWithStore(): boolean {
+    const { clusterId, lastIndex } = this.#net.database()
+    const names = this.#store.segments().flatMap((key) => parseSegmentName(key) ?? [])
+    const ends = names.filter(({ timeline }) => timeline.clusterId === clusterId).map(({ last }) => last)
+    return lastIndex === Math.max(...ends)
+  }
+
+  /** A limit that DESIGN.md states: a log that has lost the end of the store before its comparison counts as continuing. */
+  #mayMix(atMs: number): boolean {
+    return this.#cutEarlyMs.includes(this.#setBacksMs.findLast((setBackMs) => setBackMs <= atMs) ?? 0)
   }
 
   #noteEnd(): void {
@@ -231,7 +261,7 @@ class Play {
       const restored = await net.restore(atMs)
       if (restored?.content === heldAt(atMs)) return
       if (isUndated(restored) || (restored === undefined && (await this.#mayRefuse(DATABASE, atMs)))) return
-      if (this.#hidesLoss(atMs)) return
+      if (this.#hidesLoss(atMs) || this.#mayMix(restored?.timeMs ?? atMs)) return
       const found = `at ${atMs} a restore gave ${JSON.stringify(restored)}, and the database held ${heldAt(atMs)}`
       if (isSettled && this.#lossesMs.length === 0) throw new Error(found)
       // The store may lack the moment. The restore must then say so, and give the true state of the time that it names.
@@ -263,7 +293,7 @@ class Play {
     for (const { fromMs } of this.#truth) await this.#judge(fromMs + 5, true)
     this.#expectPurged()
     await this.#judgeNeighbour()
-    if (this.#setBacksMs.length === 0 && net.warnings.some(({ message }) => message.includes('were set back')))
+    if (this.#setBacksMs.length === 0 && this.#found > 0)
       throw new Error('a node has found a set-back that did not happen')
     const backups = await net.node().list(DATABASE, signal)
     const gaps = await net.node().historyReader.gaps({ network: NETWORK, database: DATABASE, backups }, signal)
