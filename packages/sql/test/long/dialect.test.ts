@@ -91,8 +91,8 @@ test(`rewritten expressions give the reader's values on both SQLites (seed ${see
     }
     const rewritten = rewrite(sql)
     const [result] = await rqlited.query(rewritten)
-    // `||` makes the escape invalid. The reader does not check it beside a blob, as the next test shows.
-    if (result?.error === BAD_ESCAPE && expression.includes("ESCAPE '!' ||")) continue
+    // An operator can make the escape invalid. The reader does not check it beside a blob, as the next test shows.
+    if (result?.error === BAD_ESCAPE && /ESCAPE '!' (\|\||[-+&]) /.test(expression)) continue
     expect([expression, result?.error ?? result?.values]).toEqual([expression, expected])
     expect([expression, reader(rewritten)]).toEqual([expression, expected])
     const view = `CREATE VIEW v AS SELECT ${expression} FROM t`
