@@ -90,7 +90,8 @@ export const createLocalNetwork = async (config: Partial<CoordinatorInit> = {}):
       security: createReplicaSecurity({ derive }),
     })
     const store = createMemoryStore(disk)
-    const coordinator = createCoordinator({ rqliteMajor: binary.major, ...config })({
+    // `run` wakes no database, and would wait for ever for the leader of a sleeping one.
+    const coordinator = createCoordinator({ rqliteMajor: binary.major, hibernationTimeoutMs: 0, ...config })({
       store,
       messenger: post.connect(peerId),
       ports: portSource(ports, '127.0.0.1'),
