@@ -28,7 +28,7 @@ export interface EarlierRelease {
  * @throws Error when the clone lacks the commit, or the install or build fails
  */
 export const earlierRelease = async (
-  commit: '01cdc4c' | 'f5d3292' | 'ef6d3d2d' | '7a77591d' | 'bc3295a3',
+  commit: '01cdc4c' | 'f5d3292' | 'ef6d3d2d' | '7a77591d' | 'bc3295a3' | '715a42cc',
 ): Promise<EarlierRelease> => {
   const root = join(CACHE, commit)
   await mkdir(CACHE, { recursive: true })
