@@ -628,7 +628,7 @@ importers:
         specifier: workspace:*
         version: link:../protocol
       '@dbcluster/query':
-        specifier: workspace:>=0.1.0
+        specifier: workspace:>=0.1.0 || 0.7.0-dev
         version: link:../query
       '@dbcluster/replica':
         specifier: workspace:*
@@ -1364,7 +1364,7 @@ importers:
         specifier: workspace:*
         version: link:../protocol
       '@dbcluster/query':
-        specifier: workspace:>=0.1.0
+        specifier: workspace:>=0.1.0 || 0.7.0-dev
         version: link:../query
       '@dbcluster/replica':
         specifier: workspace:*
@@ -1869,7 +1869,7 @@ importers:
         specifier: workspace:*
         version: link:../protocol
       '@dbcluster/query':
-        specifier: workspace:>=0.1.0
+        specifier: workspace:>=0.1.0 || 0.7.0-dev
         version: link:../query
       '@dbcluster/reader':
         specifier: workspace:*
