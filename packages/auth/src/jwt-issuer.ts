@@ -15,7 +15,7 @@ export interface JwtIssuer {
   readonly onSkippedKeys?: (skipped: readonly SkippedKey[]) => void
   /** The required `iss`. @default any */
   readonly issuer?: string
-  /** The required `aud`. @default any */
+  /** The required `aud`. @default a token must have no `aud` */
   readonly audience?: string
 }
 

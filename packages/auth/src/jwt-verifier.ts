@@ -4,7 +4,7 @@ import type { DbClusterError, Principal } from '@dbcluster/protocol'
 import { decodeProtectedHeader, errors, type JWTPayload, jwtVerify } from 'jose'
 import { principalOf } from './jwt-claims.js'
 import type { TrustedIssuer } from './jwt-issuer.js'
-import { type RefusalReason, unauthenticated } from './unauthenticated.js'
+import { otherAudience, type RefusalReason, unauthenticated } from './unauthenticated.js'
 
 /** Verified tokens that are remembered; beyond that the one unused for the longest is verified again next time. */
 export const VERIFIED_TOKENS_MAX = 10_000
@@ -95,6 +95,8 @@ export class JwtVerifier {
         ...(issuer === undefined ? {} : { issuer }),
         ...(audience === undefined ? {} : { audience }),
       })
+      // RFC 7519, 4.1.3: a recipient that is not named in `aud` must refuse the token.
+      if (audience === undefined && payload.aud !== undefined) return { refusal: otherAudience() }
       return { claims: payload }
     } catch (error) {
       return { refusal: refusalOf(error) }

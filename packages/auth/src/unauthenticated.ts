@@ -33,3 +33,10 @@ export const unauthenticated = (reason: RefusalReason, message: string): DbClust
 /** The refusal of a credential that has ended with its database. */
 export const databaseDeleted = (): DbClusterError =>
   unauthenticated('database_deleted', 'the credential has ended, because its database was deleted')
+
+/** The refusal of a JWT that names an audience, although its issuer is configured without one. */
+export const otherAudience = (): DbClusterError =>
+  new DbClusterError('UNAUTHENTICATED', 'the token has the claim "aud", and no audience is configured for its issuer', {
+    hint: 'use a token that was made for this cluster. If this is one, set `audience` of its issuer in `auth.jwt` to its "aud"',
+    details: { reason: 'claims' satisfies RefusalReason },
+  })

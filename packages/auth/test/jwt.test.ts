@@ -162,6 +162,16 @@ describe('an attack is refused', () => {
     }
   })
 
+  test.each([['billing'], [['billing', 'dbcluster']], [[]], ['']])(
+    'a token for the audience %j, where none is configured',
+    async (aud) => {
+      await expect(authenticate(await edToken({ ...CLAIMS, aud }), edIssuer)).rejects.toMatchObject({
+        ...refused('claims'),
+        hint: expect.stringContaining('`audience`'),
+      })
+    },
+  )
+
   test.each([
     ['plain text', 'hello'],
     ['three dots', '...'],

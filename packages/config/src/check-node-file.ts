@@ -97,11 +97,6 @@ const checkAuth = ({ auth }: NodeFile, reporter: Reporter): void => {
       reporter.fault('CONFLICT', [[...path, second]], `found ${given.join(' and ')}, expected one of them`)
     if (given.length === 0)
       reporter.fault('MISSING_KEY', [path], 'found none of key, key_file and jwks, expected one of them')
-    if (issuer.audience === undefined)
-      reporter.warn(
-        [path],
-        'tokens that this issuer made for other services are accepted too; set audience to the aud of its tokens for dbcluster',
-      )
     if (issuer.jwks !== undefined) checkKeySet(issuer.jwks, issuer.algorithm, [...path, 'jwks'], reporter)
   })
 }

@@ -278,7 +278,6 @@ describe('what is made of the values', () => {
       'test.yaml:1:27: node.listen_addresses[0]',
       'the raft port range',
     ],
-    ['auth: {jwt: [{algorithm: EdDSA, key: x}]}', 'auth.jwt', 'set audience'],
   ])('%j is accepted with a warning', (text, place, words) => {
     const { warnings } = node(text, { file: 'test.yaml' })
     expect(warnings).toHaveLength(1)

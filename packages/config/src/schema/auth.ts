@@ -60,7 +60,9 @@ const JwtIssuerSchema = Type.Object(
       }),
     ),
     issuer: Type.Optional(Type.String({ minLength: 1, description: 'Required `iss`. Default: any.' })),
-    audience: Type.Optional(Type.String({ minLength: 1, description: 'Required `aud`. Default: any.' })),
+    audience: Type.Optional(
+      Type.String({ minLength: 1, description: 'Required `aud`. Default: tokens must have no `aud`.' }),
+    ),
   },
   {
     additionalProperties: false,

@@ -37,7 +37,7 @@ export interface Vitals {
   readonly setBacks?: number
   /** Absent: the node tests no restores. @internal */
   readonly restoreTests?: RestoreTestsStatus | undefined
-  /** One of its JWT issuers has no audience. */
+  /** It runs release 0.6.0, and one of its JWT issuers has no audience. Later releases refuse such tokens. */
   readonly acceptsAnyAudience?: boolean
   /** Databases whose replica on this node is stuck in a write. */
   readonly stuckWrites?: readonly string[]

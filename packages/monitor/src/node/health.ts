@@ -22,7 +22,6 @@ export const watchHealth = (watched: Watched, scrub: () => ScrubVitals): Health 
     admissionWait,
     replicationFactor: config.database.replicationFactor,
     measure: async () => ({
-      acceptsAnyAudience: config.auth?.jwt.some(({ audience }) => audience === undefined) === true,
       stuckWrites: stuckWritesOf(watched, health.census),
       scrub: scrub(),
       wakes: { waiting: coordinator.places?.waiting ?? 0, waitMs: coordinator.places?.turns?.waitMs ?? 0 },

@@ -27,7 +27,6 @@ interface WatchedConfig {
     /** @default 0 @internal */
     readonly scrubIntervalMs?: number
   }
-  readonly auth?: { readonly jwt: readonly { readonly audience?: string | undefined }[] }
   readonly backup?:
     | {
         readonly store: object
