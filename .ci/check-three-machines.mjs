@@ -78,7 +78,7 @@ const checkLostDirectory = async ({ step, reader, machines }) => {
     reader.type(THIRD, 'journalctl -u dbcluster-node -o cat | grep "founds no network"')
     await until('the loss', () => reader.type(FIRST, 'dbcluster node list').includes('unhealthy'))
     reader.type(FIRST, 'dbcluster node forget machine3; dbcluster invite')
-    return refusal(reader, THIRD, `dbcluster init --address ${THIRD}`, /has been a node of a network/)
+    return refusal(reader, THIRD, `dbcluster init --address ${THIRD} --plain-http`, /has been a node of a network/)
   })
   const rule = ['ipproto', 'tcp', 'sport', '7001-7999', 'blackhole']
   for (const [address, expected] of [
@@ -87,24 +87,27 @@ const checkLostDirectory = async ({ step, reader, machines }) => {
   ])
     await step(`join names a closed Raft port of ${address}`, () => {
       machines.get(address).ip('rule', 'add', ...rule)
-      const faults = refusal(reader, THIRD, 'dbcluster join TOKEN', expected)
+      const faults = refusal(reader, THIRD, 'dbcluster join TOKEN --plain-http', expected)
       machines.get(address).ip('rule', 'del', ...rule)
       return faults
     })
   await step('the same token then works there, from standard input', async () => {
-    reader.type(THIRD, 'echo TOKEN | dbcluster join')
+    reader.type(THIRD, 'echo TOKEN | dbcluster join --plain-http')
     await untilWhole(reader, THIRD)
   })
 }
 
 const checkGateway = async ({ step, reader }) => {
   reader.type(GATEWAY, 'npm install --global ./dbcluster.tgz')
+  await step('join refuses plain HTTP that was not chosen', () =>
+    refusal(reader, GATEWAY, 'dbcluster join TOKEN', /add --plain-http/),
+  )
   await step('another machine cannot use that token', () =>
-    refusal(reader, GATEWAY, 'dbcluster join TOKEN', /was used/),
+    refusal(reader, GATEWAY, 'dbcluster join TOKEN --plain-http', /was used/),
   )
   await step('a gateway joins, serves, and has no cluster key', async () => {
     reader.type(SECOND, 'dbcluster invite --gateway')
-    reader.type(GATEWAY, 'dbcluster join TOKEN; test ! -e /var/lib/dbcluster/keys/cluster.key')
+    reader.type(GATEWAY, 'dbcluster join TOKEN --plain-http; test ! -e /var/lib/dbcluster/keys/cluster.key')
     const list = `curl -s http://${GATEWAY}:8080/v1/database/list -H "X-API-Key: $KEY"`
     await until('its answer', () => reader.type(GATEWAY, list).includes('libsql'))
   })

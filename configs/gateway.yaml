@@ -4,8 +4,9 @@
 # the environment (DBCLUSTER_GATEWAY__LISTEN=127.0.0.1:8080) or by an option (--set gateway.listen=127.0.0.1:8080).
 
 gateway:
-  # host:port that serves HTTP.
-  listen: "0.0.0.0:8080"
+  # host:port that serves HTTP. Default: 127.0.0.1:8080, or 0.0.0.0:8080 if tls_cert_file and tls_key_file are set.
+  # Without them, any other host gets plain HTTP, so choose one only on a private network or behind a proxy with TLS.
+  # listen: "127.0.0.1:8080"
   # Addresses of nodes. One that answers is enough. Replace the placeholder by the address that a node logs
   # when it is ready.
   bootstrap_peers: ["/ip4/127.0.0.1/tcp/4001/p2p/..."]

@@ -23,7 +23,8 @@ RUN dbcluster rqlite install ${RQLITE_FROM:+--from "$RQLITE_FROM"} ${RQLITE_SHA2
 
 # The settings of `dbcluster init`. DBCLUSTER_... variables override them, and a file that you mount here replaces them.
 # `init` measures the machine for max_databases. It would choose this value with 5 GB of free disk space.
-RUN install -d /etc/dbcluster && touch /etc/dbcluster/gateway.yaml && printf '%s\n' \
+# Both programs listen on the container's own network. Other machines reach them only through a port that you publish.
+RUN install -d /etc/dbcluster && echo 'gateway: { listen: "0.0.0.0:8080" }' >/etc/dbcluster/gateway.yaml && printf '%s\n' \
     'node: { data_dir: /var/lib/dbcluster }' \
     'http: { listen: "0.0.0.0:8080" }' \
     'database: { create_on_majority: true, hibernation_timeout: 15m, max_databases: 10000 }' \

@@ -1,10 +1,14 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { loadNodeConfig, loadSharedSettings } from '@dbcluster/config'
+import { loadGatewayConfig, loadNodeConfig, loadSharedSettings } from '@dbcluster/config'
+import { createSecret, formatToken } from '@dbcluster/join'
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
 import { chooseDataDir } from '../src/connection/choose-data-dir.js'
 import { askBackups } from '../src/setup/ask-backups.js'
+import { type HttpOptions, httpSettings } from '../src/setup/http-settings.js'
+import { init } from '../src/setup/init.js'
+import { joinNetwork } from '../src/setup/join.js'
 import { Machine } from '../src/setup/machine.js'
 import { offerRqlite } from '../src/setup/offer-rqlite.js'
 import { machineSettings, NETWORK_SETTINGS, renderConfig } from '../src/setup/render-config.js'
@@ -80,17 +84,50 @@ test('a new network keeps idle databases awake for long, and lets one app have a
 
 test('the configuration serves HTTP, founds no network, fits the machine, and keeps an odd path as it is', async () => {
   const target = targetOf('init', 'a "b": #c\nlog: {}')
-  const { config, warnings } = configOf(renderConfig(target, await machineSettings(target, '127.0.0.1', []), []))
+  const http = httpSettings('node', { address: '127.0.0.1', set: [] }, directory)
+  const own = [...(await machineSettings(target, '127.0.0.1', [])), ...http]
+  const { config, warnings } = configOf(renderConfig(target, own, []))
   expect(warnings).toEqual([])
   expect(config).toMatchObject({
-    node: { dataDir: target.dataDir },
-    http: { listen: { host: '0.0.0.0', port: 8080 } },
+    node: { dataDir: target.dataDir, listenAddresses: ['/ip4/127.0.0.1/tcp/4001'] },
+    http: { listen: { host: '127.0.0.1', port: 8080 } },
     discovery: { mayFound: false },
   })
   expect(config.database.maxDatabases).toBeGreaterThan(100)
   const serviceConfig = target.configFile
   await target.install(renderConfig(target, await machineSettings(target, '127.0.0.1', []), []), {})
   expect(await chooseDataDir({ directory, clustersFolder: directory, serviceConfig }, undefined)).toBe(target.dataDir)
+})
+
+test('init and join refuse plain HTTP beyond loopback, before they write a file or use a token', async () => {
+  const options = { dataDir: 'data', config: 'own.yaml', service: false, doctor: false, address: '127.0.0.1' }
+  const environment = { directory, clustersFolder: directory, programs: { command: '', node: '' } }
+  const refused = { code: 'CONFIG_INVALID', hint: expect.stringContaining('--plain-http') }
+  const tokenOf = (role: 'node' | 'gateway'): string =>
+    formatToken({ role, inviter: '/ip4/127.0.0.1/tcp/0', networkId: 'a'.repeat(32), secret: createSecret() })
+  const set = ['http.listen=0.0.0.0:8080']
+  await expect(init({ ...options, set, app: 'shop' }, environment)).rejects.toMatchObject(refused)
+  await expect(joinNetwork(tokenOf('node'), { ...options, set }, environment)).rejects.toMatchObject(refused)
+  const ofGateway = { ...options, set: ['gateway.listen=[::]:8080'] }
+  await expect(joinNetwork(tokenOf('gateway'), ofGateway, environment)).rejects.toMatchObject(refused)
+  expect(readdirSync(directory)).toEqual([])
+})
+
+test.each(['node', 'gateway'] as const)('beyond loopback, a %s serves HTTPS, or plain HTTP by choice', (role) => {
+  const target = new Target({ role, setup: 'join', directory }, { set: [], service: false, doctor: false })
+  const served = (address: string, choice: HttpOptions) => {
+    const text = renderConfig(target, httpSettings(role, { ...choice, address, set: [] }, directory), [])
+    return role === 'node' ? configOf(text).config.http : loadGatewayConfig({ text, directory }).config.gateway
+  }
+  expect(served('::1', {})).toMatchObject({ listen: { host: '::1' }, tls: undefined })
+  expect(served('10.0.0.1', { plainHttp: true })).toMatchObject({ listen: { host: '0.0.0.0' }, tls: undefined })
+  expect(served('fd00::1', { tlsCert: 'chain.pem', tlsKey: 'key.pem' })).toMatchObject({
+    listen: { host: '::', port: 8080 },
+    tls: { certFile: join(directory, 'chain.pem'), keyFile: join(directory, 'key.pem') },
+  })
+  for (const address of ['10.0.0.1', 'db.example.com', '127.example.com'])
+    expect(() => served(address, {})).toThrow('plain HTTP')
+  expect(() => served('10.0.0.1', { tlsCert: 'chain.pem' })).toThrow('tls_key_file')
 })
 
 test.each(['discovery.may_found=true', 'node.data_dir=/x', 'databse.balance=true', 'http.processes=many'])(

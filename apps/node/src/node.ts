@@ -87,9 +87,10 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   const periodMs = timingOf(config.rqlite.timing).electionMs
   const leaseMemory = await openLeaseMemory(join(dataDir, 'leases.json'), periodMs, logger)
   const { keys, identity, others } = await openKeys(config, logger)
+  const { ports, raftListenHost, openRaftHost } = await openPorts(config)
   const { path: configuredPath, allowEmbedded } = config.rqlite
   const binary = await selectRqlited(
-    { configuredPath, allowEmbedded, pathEnv: init.pathEnv, production: init.production },
+    { configuredPath, allowEmbedded, openRaftHost, pathEnv: init.pathEnv, production: init.production },
     { dataDir, openFile: (path) => new Connection({ path, run: 'check' }, 1024 * 1024), logger: init.logger },
   )
   const retentionMs = config.database.quarantineRetentionMs
@@ -101,7 +102,6 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   const { nowMs, reachedMs } = clock
   const entrances = () => inviter.entrances()
   const network = openNetwork(config, { keys, identity, others }, { logger, entrances, healthNotes })
-  const { ports, raftListenHost } = await openPorts(config)
   const ownName = new OwnName(advertiseAddress, logger)
   onStop(ownName.watch())
   const processesPerTenant = Math.max(2, availableParallelism())

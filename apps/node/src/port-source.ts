@@ -1,15 +1,20 @@
-import type { NodeConfig } from '@dbcluster/config'
+import { isLoopback, type NodeConfig } from '@dbcluster/config'
 import { chooseRaftListenHost } from '@dbcluster/config/internal'
 import type { PortSource } from '@dbcluster/coordinator'
 import { createNetPortProbe, createPortAllocator, type PortAllocator } from '@dbcluster/ports'
 import { successorName } from '@dbcluster/protocol'
 import { systemClock } from '@dbcluster/runtime'
 
-/** The ports of the replicas, and the local address on which those of Raft are bound. */
-export const openPorts = async ({
-  node,
-  database,
-}: NodeConfig): Promise<{ readonly ports: PortAllocator; readonly raftListenHost: string }> => {
+interface OpenedPorts {
+  readonly ports: PortAllocator
+  /** The local address on which the ports of Raft are bound. */
+  readonly raftListenHost: string
+  /** The same, unless it is loopback. */
+  readonly openRaftHost: string | undefined
+}
+
+/** The ports of the replicas. */
+export const openPorts = async ({ node, database }: NodeConfig): Promise<OpenedPorts> => {
   const raftListenHost = await chooseRaftListenHost(node, (host) => createNetPortProbe(host)(0))
   const ports = createPortAllocator({ http: database.httpPorts, raft: database.raftPorts })({
     probeHttp: createNetPortProbe('127.0.0.1'),
@@ -17,7 +22,7 @@ export const openPorts = async ({
     random: Math.random,
     nowMs: systemClock.nowMs,
   })
-  return { ports, raftListenHost }
+  return { ports, raftListenHost, openRaftHost: isLoopback(raftListenHost) ? undefined : raftListenHost }
 }
 
 /** The coordinator's view of the port allocator: offers under a lease's name, replicas under their database's. */

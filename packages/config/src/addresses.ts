@@ -80,4 +80,5 @@ export const toPeerMultiaddrs = (peers: readonly string[]): readonly string[] =>
   peers.flatMap((peer) => toPeerMultiaddr(peer) ?? [])
 
 /** Whether an address is reached from this machine alone. */
-export const isLoopback = (host: string): boolean => host === '::1' || host === 'localhost' || /^127\./.test(host)
+export const isLoopback = (host: string): boolean =>
+  host === '::1' || host === 'localhost' || (isIPv4(host) && host.startsWith('127.'))

@@ -39,7 +39,7 @@ export const loadGatewayConfig = (sources: ConfigSources): Loaded<GatewayConfig>
   // systemd puts colons between several directories.
   const [cache] = sources.env?.CACHE_DIRECTORY?.split(':') ?? []
   const membersFile = gateway.members_file ?? (cache ? join(cache, 'members.json') : undefined)
-  const listen = parseHostPort(gateway.listen) ?? { host: '0.0.0.0', port: 8080 }
+  const listen = parseHostPort(gateway.listen ?? '') ?? { host: http.tls ? '0.0.0.0' : '127.0.0.1', port: 8080 }
   const publicKeys = gateway.public_key.map(toKey)
   const config = {
     gateway: {

@@ -40,6 +40,14 @@ describe('the sample files', () => {
     expect(warnings).toHaveLength(2)
   })
 
+  test('a gateway serves plain HTTP only on loopback, unless it is told where to listen', () => {
+    const hostOf = (...sets: string[]): string =>
+      loadGatewayConfig({ text: read('gateway.yaml'), sets, directory }).config.gateway.listen.host
+    expect(hostOf()).toBe('127.0.0.1')
+    expect(hostOf('gateway.tls_cert_file=chain.pem', 'gateway.tls_key_file=key.pem')).toBe('0.0.0.0')
+    expect(hostOf('gateway.listen=10.0.0.1:8080')).toBe('10.0.0.1')
+  })
+
   test('what is commented out in the samples is valid too, and is the default where one is told', () => {
     // A commented setting has no sentence in it: every line of one is `# key: value` or belongs to one.
     const uncomment = (text: string): string =>

@@ -198,6 +198,14 @@ describe('finding it', () => {
     await expect(found).rejects.toMatchObject({ code: 'RQLITED_NOT_FOUND', message: expect.stringContaining('other') })
   })
 
+  test('the embedded one is refused for Raft ports beyond loopback unless it is allowed', async () => {
+    await expect(findRqlited({ openRaftHost: '10.0.0.1' })).rejects.toMatchObject({
+      code: 'RQLITED_REFUSED',
+      message: expect.stringContaining('10.0.0.1'),
+    })
+    expect((await findRqlited({ openRaftHost: '10.0.0.1', allowEmbedded: true })).source).toBe('embedded')
+  })
+
   test('the embedded one is refused in production unless it is allowed', async () => {
     await expect(findRqlited({ production: true })).rejects.toMatchObject({ code: 'RQLITED_REFUSED' })
     expect((await findRqlited({ production: true, allowEmbedded: true })).source).toBe('embedded')

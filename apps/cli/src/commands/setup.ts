@@ -50,6 +50,11 @@ const setupOptions = (command: Command): Command =>
         'DBCLUSTER_NODE__DATA_DIR',
       ),
     )
+    .option('--tls-cert <file>', 'serve HTTPS with this certificate chain (PEM)')
+    .option('--tls-key <file>', 'the private key of that certificate')
+    .addOption(
+      new Option('--plain-http', 'serve HTTP without TLS beyond loopback, such as behind a proxy').conflicts('tlsCert'),
+    )
     .option('--config <file>', 'write the configuration there, and install no service')
     .option('--set <key=value>', 'a key for the configuration; may be repeated', listOption, [])
     .option('--install-rqlite', 'run `dbcluster rqlite install` if this machine has no rqlited (default: ask)')

@@ -6,6 +6,7 @@ import { loadOrCreateIdentity, loadOrCreateKeys } from '@dbcluster/runtime'
 import { onWarnings } from '../terminal/warnings.js'
 import { askBackups, BACKUP_KEY, type BackupOptions } from './ask-backups.js'
 import { foundNetwork } from './found-network.js'
+import { type HttpOptions, httpSettings } from './http-settings.js'
 import { Machine, type SetupEnvironment } from './machine.js'
 import { nextSteps } from './next-steps.js'
 import { offerRqlite } from './offer-rqlite.js'
@@ -13,7 +14,7 @@ import { machineSettings, NETWORK_SETTINGS, renderConfig } from './render-config
 import { type SetupOptions, Target } from './target.js'
 
 /** The options of `dbcluster init`. */
-export interface InitOptions extends SetupOptions, BackupOptions {
+export interface InitOptions extends SetupOptions, BackupOptions, HttpOptions {
   readonly address: string
   readonly app: string
 }
@@ -25,7 +26,10 @@ export const init = async (options: InitOptions, environment: SetupEnvironment):
   const target = new Target({ role: 'node', setup: 'init', directory: environment.directory }, options)
   if (!(await target.checkUnused()) && existsSync(target.configFile)) throw wasNode(target.configFile)
   const machine = new Machine(target, options, environment.programs)
-  const own = await machineSettings(target, address, set)
+  const own = [
+    ...(await machineSettings(target, address, set)),
+    ...httpSettings('node', options, environment.directory),
+  ]
   const backups = await askBackups(options, target, environment.directory)
   const text = renderConfig(target, [...own, ...NETWORK_SETTINGS, ...backups.settings], set)
   const { config } = loadNodeConfig({ text, directory: '/' })

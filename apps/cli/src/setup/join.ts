@@ -6,6 +6,7 @@ import { loadOrCreateIdentity } from '@dbcluster/runtime'
 import { withOperatorLine } from '../connection/operator-line.js'
 import { askSecret } from '../terminal/ask-user.js'
 import { onWarnings } from '../terminal/warnings.js'
+import { type HttpOptions, httpSettings } from './http-settings.js'
 import { addressTowards, requireOpenPorts } from './join-ports.js'
 import { Machine, type SetupEnvironment } from './machine.js'
 import { nextSteps } from './next-steps.js'
@@ -14,7 +15,7 @@ import { machineSettings, renderConfig, setting } from './render-config.js'
 import { type SetupOptions, Target } from './target.js'
 
 /** The options of `dbcluster join`. */
-export interface JoinOptions extends SetupOptions {
+export interface JoinOptions extends SetupOptions, HttpOptions {
   readonly address?: string
 }
 
@@ -38,10 +39,13 @@ export const joinNetwork = async (
   const target = new Target({ role, setup: `join ${networkId} as ${role}`, directory: environment.directory }, options)
   await target.checkUnused()
   const machine = new Machine(target, options, environment.programs)
-  const own =
-    role === 'node'
-      ? await machineSettings(target, options.address ?? (await addressTowards(token.inviter)), options.set)
-      : [setting('gateway.network_key_file', target.keyFile('network.key'))]
+  const address = options.address ?? (await addressTowards(token.inviter))
+  const own = [
+    ...(role === 'node'
+      ? await machineSettings(target, address, options.set)
+      : [setting('gateway.network_key_file', target.keyFile('network.key'))]),
+    ...httpSettings(role, { ...options, address }, environment.directory),
+  ]
   // A key of the backup store may be valid only beside the shared ones.
   const beforeWelcome = renderConfig(
     target,

@@ -15,9 +15,6 @@ export const nextSteps = (role: 'node' | 'gateway', { missingNodes, app = 'APP' 
     'Check the network with `dbcluster status`, or open `dbcluster dashboard`.',
     `Sign-ups with keys, restores and erasures need an admin key: \`dbcluster keys create --app ${app} --scope admin\`.`,
   ]
-  const steps = [
-    ...(role === 'node' ? ofNode : []),
-    `Before applications connect, set up TLS (docs/gateways.md). For browsers, also set ${section}.cors_origins.`,
-  ]
+  const steps = [...(role === 'node' ? ofNode : []), `If browsers call the API, set ${section}.cors_origins.`]
   return `\nNext:\n${steps.map((step) => `  - ${step}\n`).join('')}`
 }

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
-import { isIPv6 } from 'node:net'
+import { isIP, isIPv6 } from 'node:net'
 import { dirname, resolve } from 'node:path'
-import { loadGatewayConfig, loadNodeConfig, type ParsedSet, parseSets } from '@dbcluster/config'
+import { isLoopback, loadGatewayConfig, loadNodeConfig, type ParsedSet, parseSets } from '@dbcluster/config'
 import { createNetPortProbe } from '@dbcluster/ports'
 import { DbClusterError, LIMITS } from '@dbcluster/protocol'
 import { measureMachine } from '@dbcluster/runtime'
@@ -23,6 +23,12 @@ const DATABASES_MAX = LIMITS.reservedNames
 
 /** A value for a key such as `node.name`. */
 export const setting = (key: string, value: unknown): ParsedSet => ({ path: key.split('.'), value })
+
+/** The IP address on which a machine listens, if others reach it at `address`. A network on loopback stays there. */
+export const listenHostFor = (address: string): string => {
+  if (isLoopback(address)) return address === 'localhost' ? '127.0.0.1' : address
+  return isIPv6(address) ? '::' : '0.0.0.0'
+}
 
 /** What `init` chooses in place of the defaults. Machines that join get the same. */
 export const NETWORK_SETTINGS: readonly ParsedSet[] = [
@@ -53,11 +59,11 @@ export const machineSettings = async (
   const ofDatabases = sets.filter((set) => set.startsWith('database.'))
   const { maxAwake, httpPorts, raftPorts } = loadNodeConfig({ sets: ofDatabases, directory: '/' }).config.database
   const halfOfPorts = Math.ceil(Math.min(httpPorts.end - httpPorts.start, raftPorts.end - raftPorts.start) / 2)
+  const host = listenHostFor(address)
   return [
     setting('node.data_dir', dataDir),
     setting('node.advertise_address', address),
-    ...(isIPv6(address) ? [setting('node.listen_addresses', ['/ip6/::/tcp/4001'])] : []),
-    setting('http.listen', isIPv6(address) ? '[::]:8080' : '0.0.0.0:8080'),
+    ...(host === '0.0.0.0' ? [] : [setting('node.listen_addresses', [`/ip${isIP(host)}/${host}/tcp/4001`])]),
     setting('discovery.may_found', false),
     setting('database.max_databases', Math.max(DATABASES_MIN, 100 * Math.floor(fitting / 100))),
     ...(maxAwake > halfOfPorts && halfOfPorts > 0 ? [setting('database.max_awake', halfOfPorts)] : []),

@@ -4,10 +4,9 @@ import { httpFields } from './http.js'
 import { LogSection } from './log.js'
 
 const GatewaySection = section('The HTTP gateway.', {
-  listen: text({
-    default: '0.0.0.0:8080',
+  listen: optionalText({
     format: 'host-port',
-    description: 'host:port that serves HTTP. Port 0 means any free port.',
+    description: 'host:port that serves HTTP. Default: 127.0.0.1:8080, or 0.0.0.0:8080 with TLS.',
   }),
   bootstrap_peers: texts('peer-multiaddr', {
     default: [],

@@ -160,6 +160,10 @@ export const checkWritable = async (directory: string, key: string): Promise<Fin
   }
 }
 
+/** The local address on which the node binds its Raft ports. */
+export const raftHostOf = ({ node }: Pick<NodeConfig, 'node'>): Promise<string> =>
+  chooseRaftListenHost(node, (host) => createNetPortProbe(host)(0))
+
 /** Checks the ports by binding each one briefly. Skipped while the node runs, because the check could take a port that the node needs. */
 export const checkPorts = async ({ node, database, http, metrics }: NodeConfig): Promise<Finding> => {
   if (await isDataDirectoryLocked(node.dataDir))
@@ -179,7 +183,7 @@ export const checkPorts = async ({ node, database, http, metrics }: NodeConfig):
   }
   const needed = awakeMaxOf(database)
   const forHttp = await countFree('127.0.0.1', database.httpPorts, needed)
-  const raftHost = await chooseRaftListenHost(node, (host) => createNetPortProbe(host)(0))
+  const raftHost = await raftHostOf({ node })
   const forRaft = await countFree(raftHost, database.raftPorts, needed)
   const room = Math.min(forHttp, forRaft)
   if (room >= needed) return { status: 'ok', message: `its ports are free, also for ${room} awake replicas` }

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { loadNodeConfig, type NodeConfig } from '@dbcluster/config'
+import { isLoopback, loadNodeConfig, type NodeConfig } from '@dbcluster/config'
 import { DbClusterError } from '@dbcluster/protocol'
 import {
   checkRqlited,
@@ -23,6 +23,7 @@ import {
   type Finding,
   failure,
   loadReader,
+  raftHostOf,
 } from './machine.js'
 import { checkBackupStore, checkKeys, checkPeers } from './network.js'
 
@@ -97,8 +98,10 @@ const examine = async (options: DoctorOptions, { directory, report, signal }: Ex
     const configuredPath = options.rqlited === undefined ? config?.rqlite.path : resolve(directory, options.rqlited)
     const production = process.env.NODE_ENV === 'production'
     const allowEmbedded = config?.rqlite.allowEmbedded
+    const raftHost = own && (await raftHostOf(own))
+    const openRaftHost = raftHost === undefined || isLoopback(raftHost) ? undefined : raftHost
     binary = await describeRqlited(
-      await findRqlited({ configuredPath, pathEnv: process.env.PATH, production, allowEmbedded }),
+      await findRqlited({ configuredPath, pathEnv: process.env.PATH, production, openRaftHost, allowEmbedded }),
     )
     return judgeVersion(binary)
   })

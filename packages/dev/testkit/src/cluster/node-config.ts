@@ -44,6 +44,10 @@ export const nodeConfigText = (init: NodeConfigInit): string =>
       api_keys: init.apiKeys.map(({ id, app, scope, hash, databases }) => ({ id, app, scope, hash, databases })),
       jwt: [...(init.jwtSecret === undefined ? [] : [{ algorithm: 'HS256', key: init.jwtSecret }]), ...init.jwt],
     },
-    ...(init.rqlitedPath === undefined ? {} : { rqlite: { path: init.rqlitedPath } }),
+    rqlite: {
+      ...(init.rqlitedPath !== undefined && { path: init.rqlitedPath }),
+      // Such a host is in a network of the test's own.
+      ...(init.host !== undefined && { allow_embedded: true }),
+    },
     log: { level: 'debug' },
   })
