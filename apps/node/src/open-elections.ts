@@ -1,7 +1,6 @@
 import { type Coordinator, peerOfRaftId } from '@dbcluster/coordinator'
 import type { Network } from '@dbcluster/network'
 import { type Logger, RAFT_REPORT_PROTOCOL } from '@dbcluster/protocol'
-import { CHANGED_REPORTS_LEVEL } from '@dbcluster/protocol/internal'
 import type { QueryGates, QueryService } from '@dbcluster/query'
 import { Elections, type ElectionsInit } from '@dbcluster/rqlite'
 
@@ -25,7 +24,6 @@ export const openElections = (init: ElectionsInit, { network, logger, later }: P
         .some((node) => node.peerId === peerId && node.info.value.draining === true),
     hasOperations: (name) => later().gates.activity(name).inFlight > 0,
     fallsAsleep: (name) => later().coordinator.ownReplica(name).isStopping === true,
-    sendsChanges: () => later().coordinator.level >= CHANGED_REPORTS_LEVEL,
     hasJob: (name) => later().query.jobs.worksOn(name),
     whenQuiet: (name, work) => later().gates.whenQuiet(name, work),
   })

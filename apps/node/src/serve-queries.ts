@@ -3,7 +3,6 @@ import type { Network } from '@dbcluster/network'
 import {
   CLIENT_PROTOCOL,
   DATA_VERSION_PROTOCOL,
-  encodeMessage,
   FORWARD_PROTOCOL,
   LIMITS,
   STANDING_LEASE_PROTOCOL,
@@ -19,8 +18,6 @@ export const serveQueries = (network: Network, coordinator: Coordinator, query: 
   serveMembers(network, coordinator)
   const fromMembers = { allow: (peerId: string) => coordinator.trusts(peerId) }
   network.handle(FORWARD_PROTOCOL, (incoming) => query.handleForward(incoming), fromMembers)
-  // Nodes of level 5 send lists of reads here. After an empty response, they forward each request instead.
-  network.handle('/dbcluster/read/1', async () => encodeMessage([]), fromMembers)
   network.handleMessages(STANDING_LEASE_PROTOCOL, (incoming) => query.leases.receive(incoming), fromMembers)
   network.handle(PAGE_LOG_PROTOCOL, ({ from, payload }) => query.pageLogHandOver.handle(from, payload), fromMembers)
   network.handle(SLEEPERS_PROTOCOL, (incoming) => query.sleepers.handle(incoming), fromMembers)

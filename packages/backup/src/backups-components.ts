@@ -69,8 +69,6 @@ export interface BackupsComponents {
    * Without it, a node does not notice that a database was set back to before its backups. @internal
    */
   confirm?(database: string): Promise<CopyPosition | undefined>
-  /** Whether all nodes know the marks of set-backs. @default true @internal */
-  mayMarkSetBack?(): boolean
   /** Opens a copy and checks it. @throws DbClusterError `FILE_INVALID` when it is damaged */
   checkCopy(file: string, signal: AbortSignal): Promise<void>
   /** @throws DbClusterError `DISK_FULL` unless a file of this size fits into this directory */

@@ -12,7 +12,7 @@ import {
   type Roster,
   type SettingValues,
 } from '@dbcluster/protocol'
-import { lifeIdOf, SET_BACK_LEVEL } from '@dbcluster/protocol/internal'
+import { lifeIdOf } from '@dbcluster/protocol/internal'
 import { Backups } from './backups.js'
 import type { BackupsComponents, BackupsInit, CopiedDatabase } from './backups-components.js'
 import type { AboutCopy } from './catalog/backup-record.js'
@@ -172,7 +172,6 @@ export const createNodeBackups = async (
       checkCopy: (file, signal) => copies.checkCopy(file, { signal }),
       checkRoom,
       ...(confirm && { confirm }),
-      mayMarkSetBack: () => (coordinator.level ?? SET_BACK_LEVEL) >= SET_BACK_LEVEL,
       stateOf: (database, generation) => {
         const record = coordinator.record(database)
         if (record === undefined || record.decree.generation < generation) return 'unknown'

@@ -38,6 +38,12 @@ const hash = (found: Readonly<Record<string, string>>, madeBy = 'SQLite 3.51.0')
   }
 }
 
+/** These replicas get no checksums, so each wake compares them too. */
+const sleepingHashes = (peerId: string): number =>
+  node(peerId)
+    .all('hashContent')
+    .filter(({ isAwake }) => !isAwake).length
+
 const lost = (): readonly string[] =>
   NODES.filter((peerId) => node('NodeA').core.table.database(NAME)?.replicas[peerId]?.value.status === 'lost')
 
@@ -67,7 +73,7 @@ describe('when a database falls asleep, its replicas are compared', () => {
   })
 
   test('once a day, and by all as soon as one node begins', () => {
-    const asked = (): readonly number[] => NODES.map((peerId) => node(peerId).all('hashContent').length)
+    const asked = (): readonly number[] => NODES.map((peerId) => sleepingHashes(peerId))
     const wake = (): void => {
       node('NodeA').dispatch({ type: 'queryHeld', name: NAME })
       cluster.pass(3_000)
@@ -93,7 +99,7 @@ describe('when a database falls asleep, its replicas are compared', () => {
     cluster.nowMs += DAY_MS
     node('NodeA').core.parts.replicas.onChange()
     cluster.pass(1_000)
-    expect(node('NodeA').all('hashContent')).toHaveLength(1)
+    expect(sleepingHashes('NodeA')).toBe(1)
   })
 
   test('but not again because a node has started', () => {
@@ -121,7 +127,7 @@ describe('when a database falls asleep, its replicas are compared', () => {
     node('NodeA').dispatch({ type: 'queryHeld', name: NAME })
     cluster.pass(3_000)
     sleep()
-    expect(node('NodeA').all('hashContent')).toHaveLength(1)
+    expect(sleepingHashes('NodeA')).toBe(1)
   })
 
   test('but not with hashes that another version has made', () => {

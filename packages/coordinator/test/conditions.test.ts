@@ -131,15 +131,15 @@ describe('a file for an empty, protected database', () => {
     })
   })
 
-  test.each([5, 6])('passes the id of its life on from level 6: level %i', (level) => {
-    const cluster = LocalCluster.of(NAMES, {}, level)
+  test('passes the id of its life on', () => {
+    const cluster = LocalCluster.of(NAMES)
     cluster.ensure('NodeA', name)
     const first = recordIn(cluster)?.decree.clusterId
     ask(cluster, 'NodeD', { ...SEED, ifEmpty: true })
     ask(cluster, 'NodeD', SEAL)
     ask(cluster, 'NodeD', { ...SEAL, sealed: 2 })
     const { generation, originId } = recordIn(cluster)?.decree ?? {}
-    expect([generation, originId]).toEqual([2, level === 6 ? first : undefined])
+    expect([generation, originId]).toEqual([2, first])
   })
 
   test('needs no place before the seal, for which the empty database must be awake', () => {

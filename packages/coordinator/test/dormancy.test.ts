@@ -82,7 +82,7 @@ describe('a member of a network below the oldest level', () => {
     expect(ask(request)).toMatchObject({ ok: true })
     expect(node.core.parts.levels.upgradeWait?.advice).toContain('within 30 s')
     cluster.pass(30_000)
-    expect([node.core.level, starts(node)]).toEqual([5, 1])
+    expect([node.core.level, starts(node)]).toEqual([6, 1])
   })
 
   test('admits a node only after the level has risen', () => {

@@ -75,15 +75,15 @@ describe('equal nodes', () => {
     expect(membersOf(cluster.node('NodeB'))).toEqual(['NodeB', 'NodeC', 'NodeE'])
   })
 
-  test('send a node of the last release nothing new, and replace nobody at its level', () => {
+  test('replace nobody in a network below the oldest level', () => {
     const cluster = new LocalCluster()
-    const memory = { ...EMPTY_MEMORY, roster: rosterOf(['NodeA', 'NodeB']) }
+    // The member that is down keeps the level low.
+    const memory = { ...EMPTY_MEMORY, roster: rosterOf(['NodeA', 'NodeB']), level: OLDEST_LEVEL - 1 }
     cluster.add('NodeA', memory)
-    cluster.add('NodeB', memory)
     const newcomer = start(cluster, 'NodeC', 'three')
     cluster.pass(5_000)
-    expect([newcomer.core.admitted, newcomer.core.level]).toEqual([true, OLDEST_LEVEL])
-    expect(JSON.stringify(newcomer.all('send'))).not.toMatch(/NODE_FOUNDING|replace/)
+    expect([newcomer.core.admitted, newcomer.core.isDormant]).toEqual([false, true])
+    expect(JSON.stringify(newcomer.all('send'))).not.toMatch(/replace/)
   })
 })
 

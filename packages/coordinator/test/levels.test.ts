@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { EMPTY_MEMORY, isA, LocalCluster, rosterOf } from './support/local-cluster.js'
 
-const [OLD, NEW, NEXT] = ['0.5.0+5', '0.6.0+6', '0.7.0+7']
+const [OLD, NEW, NEXT] = ['0.6.0+6', '0.7.0+7', '0.8.0+8']
 const NODES = ['NodeA', 'NodeB', 'NodeC']
 
 const networkOf = (version: string): LocalCluster => {
@@ -32,11 +32,11 @@ const refusals = (cluster: LocalCluster, peerId: string): unknown[] =>
 describe('the level of the network', () => {
   test('rises with the last node, and nothing new is sent or stored until then', () => {
     const cluster = networkOf(OLD)
-    cluster.hold = (letter) => isA('NODE_LEVEL')(letter) && letter.message.level > 5
+    cluster.hold = (letter) => isA('NODE_LEVEL')(letter) && letter.message.level > 6
     start(cluster, 'NodeA', NEW)
     start(cluster, 'NodeB', NEW)
     expect(cluster.ensure('NodeC', 'app_one')).toMatchObject({ ok: true })
-    expect(levels(cluster)).toEqual([5, 5, 5])
+    expect(levels(cluster)).toEqual([6, 6, 6])
     expect(cluster.held).toEqual([])
     const keys = NODES.flatMap((id) =>
       cluster
@@ -47,7 +47,7 @@ describe('the level of the network', () => {
     expect(keys).not.toContain('level')
 
     start(cluster, 'NodeC', NEW)
-    expect(levels(cluster)).toEqual([6, 6, 6])
+    expect(levels(cluster)).toEqual([7, 7, 7])
     expect(cluster.ensure('NodeC', 'app_two', 'ask-2')).toMatchObject({ ok: true })
   })
 
@@ -56,7 +56,7 @@ describe('the level of the network', () => {
       .node('NodeA')
       .effects.flatMap((effect) => {
         if (effect.type === 'persist' && effect.writes[0]?.key === 'level') return ['stored']
-        return effect.type === 'send' && effect.message.type === 'NODE_LEVEL' && effect.message.level === 6
+        return effect.type === 'send' && effect.message.type === 'NODE_LEVEL' && effect.message.level === 7
           ? ['sent']
           : []
       })
@@ -71,11 +71,11 @@ describe('the level of the network', () => {
     cluster.drop('NodeB')
     start(cluster, 'NodeC', NEW)
     expect(cluster.node('NodeA').core.table.node('NodeB')?.info.value.version).toBe(NEW)
-    expect(levels(cluster)).toEqual([5, 5])
+    expect(levels(cluster)).toEqual([6, 6])
 
     cluster.nodes.set('NodeB', down)
     start(cluster, 'NodeB', OLD)
-    expect(levels(cluster)).toEqual([5, 5, 5])
+    expect(levels(cluster)).toEqual([6, 6, 6])
     expect(cluster.ensure('NodeB', 'app_one')).toMatchObject({ ok: true })
   })
 
@@ -90,16 +90,16 @@ describe('the level of the network', () => {
       message: { type: 'NODE_ROSTER', roster: rosterOf(['NodeA', 'NodeB'], 2) },
     })
     cluster.pass(10_000)
-    expect(levels(cluster)).toEqual([5, 5])
+    expect(levels(cluster)).toEqual([6, 6])
 
     cluster.hold = isA('NODE_ACCEPTOR_STORE')
     start(cluster, 'NodeC', OLD)
     cluster.pass(60_000)
-    expect([cluster.node('NodeC').core.admitted, levels(cluster)]).toEqual([false, [5, 5, 5]])
+    expect([cluster.node('NodeC').core.admitted, levels(cluster)]).toEqual([false, [6, 6, 6]])
 
     cluster.drop('NodeC')
     cluster.pass(1_000)
-    expect(levels(cluster)).toEqual([6, 6])
+    expect(levels(cluster)).toEqual([7, 7])
   })
 
   test('rises only to the lowest level among the members', () => {
@@ -107,14 +107,14 @@ describe('the level of the network', () => {
     start(cluster, 'NodeA', NEXT)
     start(cluster, 'NodeB', NEXT)
     start(cluster, 'NodeC', NEW)
-    expect(levels(cluster)).toEqual([6, 6, 6])
+    expect(levels(cluster)).toEqual([7, 7, 7])
   })
 
   test('reaches a newcomer while a member is down', () => {
     const cluster = networkOf(NEW)
     cluster.drop('NodeC')
     start(cluster, 'NodeD', NEXT)
-    expect(levels(cluster)).toEqual([6, 6, 6])
+    expect(levels(cluster)).toEqual([7, 7, 7])
   })
 
   test('lets a member in whose announcement was lost', () => {
@@ -134,8 +134,8 @@ describe('a feature of a higher level', () => {
     const cluster = networkOf(OLD)
     start(cluster, 'NodeA', NEW)
     start(cluster, 'NodeB', NEW)
-    const use = (): void => cluster.node('NodeA').core.parts.levels.require(6, 'this feature')
-    expect(use).toThrow(expect.objectContaining({ code: 'UPGRADE_REQUIRED', details: { level: 6, nodes: ['NodeC'] } }))
+    const use = (): void => cluster.node('NodeA').core.parts.levels.require(7, 'this feature')
+    expect(use).toThrow(expect.objectContaining({ code: 'UPGRADE_REQUIRED', details: { level: 7, nodes: ['NodeC'] } }))
     start(cluster, 'NodeC', NEW)
     expect(use).not.toThrow()
   })
@@ -182,7 +182,7 @@ describe('a node below the level of the network', () => {
     expect(cluster.node('NodeD').core.admitted).toBe(false)
     expect(cluster.node('NodeD').all('networkIsNewer')[0]?.error).toMatchObject({
       code: 'VERSION_TOO_OLD',
-      details: { level: 7, known: 6 },
+      details: { level: 8, known: 7 },
     })
   })
 })

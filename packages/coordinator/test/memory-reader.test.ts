@@ -16,8 +16,8 @@ test('what half of the members remember is not enough: the other half may have c
 })
 
 test.each([
-  [4, false],
-  [5, true],
+  [5, false],
+  [6, true],
 ])('at level %i, it is %s that a request for a page of a large memory has a hash', (level, hasHash) => {
   const cluster = LocalCluster.of(['NodeA', 'NodeB', 'NodeC'])
   const node = cluster.node('NodeA')

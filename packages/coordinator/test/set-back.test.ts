@@ -42,7 +42,7 @@ describe('a node whose machine was set back to an older copy of its disk', () =>
   })
 
   test.each(['works', 'hangs'] as const)('stops a replica that it has started alone, and that %s', (rqlited) => {
-    const memory = { ...rememberedAt(cluster, 'NodeC'), level: 5, counts: [] }
+    const memory = { ...rememberedAt(cluster, 'NodeC'), level: 6, counts: [] }
     cluster.pass(5_000)
     cluster.drop('NodeC')
     cluster.rqlited = rqlited

@@ -8,7 +8,7 @@ import { silentLogger } from '@dbcluster/query/test-logger'
 import { createWorld, HERE, recordOf } from '@dbcluster/query/test-world'
 import { Remains, type Remnant } from '@dbcluster/rqlite'
 import { expect, test } from '@jest/globals'
-import { asOwners, Eraser, findCopies, goesWith, isErased, nextAncestors } from '../src/index.js'
+import { Eraser, findCopies, goesWith, isErased, nextAncestors } from '../src/index.js'
 
 const [name, next] = ['app_acme', 'app_acme.next']
 const withDecree = (of: string, decree: Partial<Decree>): DatabaseRecord => {
@@ -70,6 +70,7 @@ const play = (steps: string, level: 5 | 6): string[] => {
     const settings = { [COPY_OF]: source, ...(sign === '>' && { 'labels.branch_of': source }) }
     const copied = Number(past || find(source)?.decree.generation)
     const ancestors = nextAncestors(find, { source, generation: copied, target })
+    const owners = ancestors.flatMap(({ database, partly }) => (partly ? [] : database))
     const decree = {
       ...recordOf(name).decree,
       ...{
@@ -79,7 +80,7 @@ const play = (steps: string, level: 5 | 6): string[] => {
       },
       ...(sign === '>>' && { origin: generation }),
       ...(sign === '>' && !past && { branchPoint: { generation: copied, dataVersion: 1 } }),
-      ...(sign !== '+' && { settings, ...(level === 6 ? { ancestors } : { owners: asOwners(ancestors) }) }),
+      ...(sign !== '+' && { settings, ...(level === 6 ? { ancestors } : { owners }) }),
     }
     table.putDecree({ name: full, decree, established: true })
   }

@@ -3,16 +3,7 @@
 export type { ValueFormat } from './encoding/json-rows.js'
 export { endOfString } from './encoding/parse-json.js'
 export {
-  ANCESTORS_LEVEL,
-  CHANGED_REPORTS_LEVEL,
-  CHECKSUM_LEVEL,
-  EQUAL_NODES_LEVEL,
-  KEPT_PAGE_LOGS_LEVEL,
   OLDEST_LEVEL,
-  POOL_LEVEL,
-  QUARANTINE_QUESTION_LEVEL,
-  RAW_LEVEL,
-  SET_BACK_LEVEL,
   UPGRADE_ADVICE,
 } from './levels.js'
 export type { CopyPlan } from './messages/copy.js'

@@ -17,40 +17,13 @@ import { DbClusterError } from './errors.js'
 export const LEVEL = 7
 
 /** The level of the last release. A node serves only in a network that has this level at least. */
-export const OLDEST_LEVEL = 5
+export const OLDEST_LEVEL = 6
 
 /** How to upgrade a network that is below {@link OLDEST_LEVEL}. */
 export const UPGRADE_ADVICE =
-  'upgrade the nodes one at a time to each release up to 0.5.0 first, or stop all nodes and start the new release on all of them (docs/upgrading.md)'
+  'upgrade the nodes one at a time to each release up to 0.6.0 first, or stop all nodes and start the new release on all of them (docs/upgrading.md)'
 
-// Nodes of level 5 need the constants of level 6 below. They go, with all branches on them, in the release after 0.6.0.
-
-/** The level from which the decree of a copy has the generations of its ancestors, its branch points and its template. */
-export const ANCESTORS_LEVEL = 6
-
-/** The level from which replicas have checksums, and their nodes report what they find. */
-export const CHECKSUM_LEVEL = 6
-
-/** The level from which nodes mark a set-back of the disks in the backup store, report set-backs and clones, and give ids to lives and starts. */
-export const SET_BACK_LEVEL = 6
-
-/** The level from which a drained node asks the others whether they keep its deleted databases. */
-export const QUARANTINE_QUESTION_LEVEL = 6
-
-/** The level from which a heartbeat has only the reports on replicas that have changed. */
-export const CHANGED_REPORTS_LEVEL = 6
-
-/** The level from which nodes forward the HTTP body of a single statement as it came, and other small requests as JSON. */
-export const RAW_LEVEL = 6
-
-/** The level from which nodes fill the pool of random values for triggers. */
-export const POOL_LEVEL = 6
-
-/** The level from which a node that stops hands its logs of pages over, or saves them. */
-export const KEPT_PAGE_LOGS_LEVEL = 6
-
-/** The level from which nodes with equal configurations found a network, and an empty node replaces the member of its name. */
-export const EQUAL_NODES_LEVEL = 6
+// Nodes of level 6 need the constants of level 7 below. They go, with all branches on them, in the release after 0.7.0.
 
 /** The level of a node that announces none, and of data without a mark. */
 export const FIRST_LEVEL = 1

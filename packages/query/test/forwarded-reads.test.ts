@@ -69,13 +69,6 @@ describe('a read that a follower forwards as it came', () => {
     expect(countRequest.mock.calls).toEqual([['follower', 1]])
   })
 
-  test('is sent as an operation while a member has level 5', async () => {
-    const { readRaw, sent, follower } = await afterWrite()
-    Object.assign(follower.components.coordinator, { level: 5 })
-    expect(await readRaw()).toMatchObject({ result: { rows: [[2]] } })
-    expect(sent().map(isJsonMessage)).toEqual([false])
-  })
-
   test('is repeated as an operation if the other node reads no bodies', async () => {
     const { readRaw, sent } = await afterWrite((peerId) => (peerId === 'leader' ? undefined : FORMS))
     expect(await readRaw()).toMatchObject({ result: { rows: [[2]] }, meta: { attempts: 2 } })

@@ -9,9 +9,9 @@ const { check } = createChecker(RaftPacketSchema)
 const leader = (term: number): RaftReport => ({ role: 'leader', term })
 
 let nowMs = 0
-const packetOf = (from: PeerReports, asChanges = true): RaftPacket | undefined => {
+const packetOf = (from: PeerReports): RaftPacket | undefined => {
   nowMs += TIMES.silenceMs
-  const [sent] = from.packets(() => 0, asChanges, nowMs)
+  const [sent] = from.packets(() => 0, nowMs)
   return sent && check(sent[1])
 }
 const deliver = (packet: RaftPacket | undefined, to: PeerReports): readonly string[] =>
@@ -33,13 +33,6 @@ test('a change among 300 reports is sent alone', () => {
   expect([packet?.reports, packet?.ended]).toEqual([{ db7: leader(2) }, ['db8']])
   expect([...deliver(packet, receiver)].sort()).toEqual(['db7', 'db8'])
   expect(['db7', 'db8', 'db9'].map((key) => receiver.on(key)[0]?.report.term)).toEqual([2, undefined, 1])
-})
-
-test('below level 6, a packet has all reports and no field that 0.5.0 refuses', () => {
-  const { sender } = withReports(3)
-  sender.set('db1', leader(2), ['other'], true)
-  const { reports = {}, ...rest } = packetOf(sender, false) ?? {}
-  expect([Object.keys(reports).length, Object.keys(rest).sort()]).toEqual([3, ['has', 'leads', 'version']])
 })
 
 test.each([1, 2, 3, 4, 5, 6])(

@@ -9,7 +9,6 @@ export {
   POOL_NUMBERING,
   type PoolNeed,
   poolNeedOf,
-  requirePool,
   usesPool,
 } from './determinism/pool.js'
 export { preparedStatement } from './determinism/prepared-statement.js'

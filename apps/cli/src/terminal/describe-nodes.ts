@@ -70,5 +70,5 @@ const upgradeNote = (nodes: readonly NodeStatus[], inUse: number | undefined): s
   if (below(newest) === '') return `${stays} all its nodes are up.`
   if (inUse >= OLDEST_LEVEL || newest <= OLDEST_LEVEL || below(OLDEST_LEVEL) === '')
     return `${stays} you upgrade these nodes: ${below(newest)}`
-  return `${stays} you upgrade these nodes: ${below(OLDEST_LEVEL)}\nUntil then, nodes of a release after 0.5.0 serve nothing: ${UPGRADE_ADVICE}.`
+  return `${stays} you upgrade these nodes: ${below(OLDEST_LEVEL)}\nUntil then, nodes of a release after 0.6.0 serve nothing: ${UPGRADE_ADVICE}.`
 }

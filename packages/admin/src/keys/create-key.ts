@@ -14,7 +14,7 @@ import {
   type Operation,
   type Principal,
 } from '@dbcluster/protocol'
-import { lifeIdOf, SET_BACK_LEVEL } from '@dbcluster/protocol/internal'
+import { lifeIdOf } from '@dbcluster/protocol/internal'
 import type { AdminComponents } from '../components.js'
 import { notFound } from '../find-database.js'
 
@@ -122,12 +122,12 @@ const rightsByLife = ({ coordinator }: KeyComponents, database: string, wanted: 
     )
   const record = coordinator.database(internalName(wanted.app, database))
   if (record === undefined) throw notFound(database, 'create it first: a key that ends with it cannot')
-  return { databases: [database], mayCreate: false, ...lifeInKey(record, coordinator.level) }
+  return { databases: [database], mayCreate: false, ...lifeInKey(record) }
 }
 
-/** The fields of a key that ends with this database. @param level that of the network */
-export const lifeInKey = (record: DatabaseRecord, level: number): Pick<KeyGrant, 'life' | 'lifeId'> => {
-  const lifeId = level >= SET_BACK_LEVEL && lifeIdOf(record)
+/** The fields of a key that ends with this database. */
+export const lifeInKey = (record: DatabaseRecord): Pick<KeyGrant, 'life' | 'lifeId'> => {
+  const lifeId = lifeIdOf(record)
   return { life: lifeOf(record), ...(lifeId && { lifeId }) }
 }
 

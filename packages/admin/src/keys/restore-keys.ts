@@ -19,9 +19,7 @@ export const restoreKeys = async (
 ): Promise<void> => {
   const lifeHere = ({ app, databases: [database = ''] = [] }: KeyGrant): Pick<KeyGrant, 'life' | 'lifeId'> => {
     const record = coordinator.database(internalName(app, database))
-    return record !== undefined && isRestoredFrom(record, network)
-      ? lifeInKey(record, coordinator.level)
-      : { life: AWAITED_LIFE }
+    return record !== undefined && isRestoredFrom(record, network) ? lifeInKey(record) : { life: AWAITED_LIFE }
   }
   const here = ({ lifeId: _, ...grant }: KeyGrant): KeyGrant => ({
     ...grant,
@@ -45,5 +43,5 @@ export const resumeKeys = async (node: Components, name: string, network: string
   const { app, database } = splitInternalName(name)
   for (const { id, grant } of keysOfApp(node, app))
     if (grant?.life === AWAITED_LIFE && grant.databases?.[0] === database)
-      await coordinator.ask({ kind: 'putKey', id, grant: { ...grant, ...lifeInKey(record, coordinator.level) } })
+      await coordinator.ask({ kind: 'putKey', id, grant: { ...grant, ...lifeInKey(record) } })
 }

@@ -4,7 +4,6 @@ import type { Coordinator } from '@dbcluster/coordinator'
 import { createChecker, decodeMessage, encodeMessage } from '@dbcluster/protocol'
 import {
   QUARANTINE_PROTOCOL,
-  QUARANTINE_QUESTION_LEVEL,
   QUARANTINE_QUESTION_MAX,
   type QuarantinedReplicas,
   QuarantinedReplicasSchema,
@@ -18,7 +17,7 @@ const checker = createChecker(QuarantinedReplicasSchema)
 /** What a node needs to compare its quarantine with those of the other nodes. */
 export interface OtherCopiesComponents extends Pick<AdminComponents, 'network'> {
   readonly removedReplicas: AdminComponents['removedReplicas'] & Partial<Pick<RemovedReplicas, 'isSound'>>
-  readonly coordinator: Pick<Coordinator, 'nodes' | 'roster' | 'level'>
+  readonly coordinator: Pick<Coordinator, 'nodes' | 'roster'>
   readonly backups: Pick<Backups, 'hasLastCopy'> | undefined
 }
 
@@ -32,7 +31,7 @@ export const copiedElsewhere = async (node: OtherCopiesComponents): Promise<Read
       ? []
       : { clusterId, recovery: position.recovery, index: position.index },
   )
-  const members = coordinator.level < QUARANTINE_QUESTION_LEVEL ? [] : (coordinator.roster?.members ?? [])
+  const members = coordinator.roster?.members ?? []
   const ask = async (peerId: string): Promise<void> => {
     for (let at = 0; at < wanted.length; at += QUARANTINE_QUESTION_MAX) {
       const payload = encodeMessage(wanted.slice(at, at + QUARANTINE_QUESTION_MAX))

@@ -1,4 +1,4 @@
-import { type CopyPosition, compareHistoryPositions, DbClusterError, type Logger } from '@dbcluster/protocol'
+import { type CopyPosition, compareHistoryPositions, type Logger } from '@dbcluster/protocol'
 import { SET_BACK_STEP, setBacksOf } from '@dbcluster/protocol/internal'
 import type { BackupCatalog } from './backup-catalog.js'
 import { backupsInOrder } from './copy-order.js'
@@ -41,7 +41,6 @@ export type Verdict = 'continues' | 'unsure' | 'began'
 export interface SetBacksComponents {
   /** See `BackupsComponents`. */
   confirm?(database: string): Promise<CopyPosition | undefined>
-  mayMarkSetBack?(): boolean
   stateOf(database: string, generation: number): LifeState
   readonly logger: Logger
   nowMs(): number
@@ -89,10 +88,9 @@ export class SetBacks {
 
   /** Abandons what the store has of a name, unless a node has just done that. @throws DbClusterError `BACKUP_STORE_FAILED` */
   async #begin(log: OwnLog, signal: AbortSignal, isNewCluster = false): Promise<'began'> {
-    const { catalog, mayMarkSetBack, stateOf, logger, nowMs, onFound } = this.#components
+    const { catalog, stateOf, logger, nowMs, onFound } = this.#components
     const { database, generation } = log
     if (this.#isOutdated(log)) return 'began'
-    if (mayMarkSetBack?.() === false) throw upgradeFirst(database)
     const { network, setBackMarks } = catalog()
     await setBackMarks.write({ network, database, generation, isNewCluster }, signal)
     this.status = { count: (this.status?.count ?? 0) + 1, lastAtMs: nowMs() }
@@ -145,10 +143,3 @@ export class SetBacks {
     return timesMs.length === 0 ? undefined : Math.max(...timesMs.map((timeMs) => Math.abs(nowMs() - timeMs)))
   }
 }
-
-const upgradeFirst = (database: string): DbClusterError =>
-  new DbClusterError(
-    'BACKUP_STORE_FAILED',
-    `the disks of ${database} were set back behind its backups, and nodes of release 0.5.0 cannot begin a new lineage`,
-    { hint: 'upgrade all nodes; until then, nothing more of this database is stored', details: { database } },
-  )

@@ -119,7 +119,7 @@ export interface CallerRequests {
   proveAsleep(about: Named): { readonly proof: StopRecord | undefined }
   /**
    * Verifies the files of this node's replica, asleep or awake, and begins any repair. It wakes nothing. A sleeping replica whose bytes
-   * differ from those of the others is compared with them first. Below level 6, the verdict is `unknown`.
+   * differ from those of the others is compared with them first.
    * @param about.scrub also compares an awake replica with the others: with `routine` at most once a day
    * @param about.isForRead compares nothing. A comparison reads the file too, and would wait for itself
    * @internal

@@ -1,5 +1,4 @@
 import type { DatabaseRecord, NodeInfo } from '@dbcluster/protocol'
-import { EQUAL_NODES_LEVEL } from '@dbcluster/protocol/internal'
 import { type ContextInit, CoreContext } from './context.js'
 import { DORMANT_PARTS, dormantInfo } from './dormancy.js'
 import type { CoordinatorEffect, CoordinatorEvent, Memory } from './events.js'
@@ -101,7 +100,7 @@ export class CoordinatorCore extends CoreContext {
     const own: NodeInfo = this.isDormant
       ? dormantInfo(info, this.admitted)
       : Object.assign({}, info, parts.places.info, repairs && { repairs }, balancer && { balancer })
-    const isReplaceable = this.founders.length > 0 && this.level >= EQUAL_NODES_LEVEL
+    const isReplaceable = this.founders.length > 0 && !this.isDormant
     const state = { databases, ...(isDraining && { draining: true }), ...(missed.length > 0 && { misses: missed }) }
     this.share(table.putNodeInfo(Object.assign({}, own, state, isReplaceable && { replaceable: true as const })))
   }

@@ -22,7 +22,7 @@ export const INFO: NodeInfo = {
   databases: 0,
   rqliteVersion: '8.26.7',
   rqliteMajor: 8,
-  version: announceVersion('0.5.0', OLDEST_LEVEL),
+  version: announceVersion('0.6.0', OLDEST_LEVEL),
 }
 
 /** The settings of a program that embeds the coordinator. Its databases are bootstrapped. */
@@ -275,7 +275,7 @@ export class LocalCluster {
   /** Nodes that are acceptors of one roster already, and see each other. */
   static of(peerIds: readonly string[], config: Partial<CoordinatorInit> = {}, level = OLDEST_LEVEL): LocalCluster {
     const cluster = new LocalCluster()
-    cluster.version = announceVersion('0.5.0', level)
+    cluster.version = announceVersion('0.6.0', level)
     for (const peerId of peerIds) cluster.add(peerId, { ...EMPTY_MEMORY, roster: rosterOf(peerIds) }, config)
     cluster.run()
     return cluster

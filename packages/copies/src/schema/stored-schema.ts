@@ -9,7 +9,6 @@ import {
   refusingSqliteFaults,
   tokenize,
 } from '@dbcluster/sql'
-import { requirePool, usesPool } from '@dbcluster/sql/internal'
 import { firstValue, openDatabase } from '../open-database.js'
 import { LackingFunctions } from './lacking-functions.js'
 import type { SchemaObject } from './schema-objects.js'
@@ -60,9 +59,7 @@ export const storedSchema = (objects: readonly SchemaObject[], engine: Engine): 
         if (object.type === 'view') notes.push(`${where}: ${message}. The view is kept, but reading it fails`)
         else findings.push({ where, message, hint: 'compute the value in the application' })
       }
-      const { sql } = makeDeterministic(plan, undefined, context)
-      if (usesPool(sql)) requirePool(engine)
-      return sql
+      return makeDeterministic(plan, undefined, context).sql
     } catch (error) {
       if (!isDbClusterError(error)) throw error
       const { message, hint } = error

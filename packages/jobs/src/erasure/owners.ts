@@ -86,7 +86,3 @@ const join = (a: readonly Ancestor[], b: readonly Ancestor[]): Ancestor[] => {
   })
   return [...joined.filter(({ partly }) => !partly), ...joined.filter(({ partly }) => partly)]
 }
-
-/** The form of the ancestors that nodes of level 5 know. */
-export const asOwners = (ancestors: readonly Ancestor[]): string[] =>
-  ancestors.flatMap(({ database, partly }) => (partly ? [] : database))

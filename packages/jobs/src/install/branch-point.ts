@@ -12,7 +12,7 @@ import {
   parsePosition,
   type SchemaDiff,
 } from '@dbcluster/protocol'
-import { ANCESTORS_LEVEL, BRANCH_POINTS_MAX } from '@dbcluster/protocol/internal'
+import { BRANCH_POINTS_MAX } from '@dbcluster/protocol/internal'
 import type { RequestContext } from '@dbcluster/replica'
 import { runOwn, type TargetComponents } from './empty-target.js'
 import type { InstallRequest } from './plan.js'
@@ -29,13 +29,11 @@ export const nextBranchPoints = async (
   { coordinator }: Pick<TargetComponents, 'coordinator'>,
   { app, kind, source, target }: InstallRequest & { readonly app: string },
   { file, report, generation: past }: Fetched & { readonly file: string },
-): Promise<Pick<Decree, 'branchPoint' | 'branchPoints'>> => {
+): Promise<Pick<Decree, 'branchPoints'>> => {
   if (kind === 'create') return {}
   const position = report.reached?.position
   const generation = past ?? (position === undefined ? 0 : parsePosition(position).generation)
   const own = generation === 0 ? undefined : { generation, dataVersion: await dataVersionOf(file) }
-  if (coordinator.level < ANCESTORS_LEVEL) return kind === 'branch' && own ? { branchPoint: own } : {}
-
   const from = source === undefined ? undefined : coordinator.record(internalName(app, source))
   const replaced = coordinator.database(internalName(app, target))
   const ofLife = from !== undefined && generation >= lifeOf(from) ? branchPointsOf(from) : []

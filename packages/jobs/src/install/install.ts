@@ -21,10 +21,9 @@ import {
   type TransferStatus,
   toDbClusterError,
 } from '@dbcluster/protocol'
-import { ANCESTORS_LEVEL } from '@dbcluster/protocol/internal'
 import { type RequestContext, usedBytesOf } from '@dbcluster/replica'
 import { quoteIdentifier } from '@dbcluster/sql'
-import { asOwners, nextAncestors } from '../erasure/owners.js'
+import { nextAncestors } from '../erasure/owners.js'
 import type { JobContext, Stage, StartJob } from '../work.js'
 import { nextBranchPoints } from './branch-point.js'
 import { checkUnreserved, type UnreservedComponents } from './check-unreserved.js'
@@ -173,11 +172,10 @@ export class Install {
     return isCopy ? { [COPY_OF]: source } : {}
   }
 
-  #ancestors({ generation = this.#sourceGeneration }: Fetched): Pick<Decree, 'ancestors' | 'owners'> {
+  #ancestors({ generation = this.#sourceGeneration }: Fetched): Pick<Decree, 'ancestors'> {
     const { kind, source, target } = this.#request
     if (kind === 'create' || source === undefined) return {}
-    const ancestors = nextAncestors((database) => this.#recordOf(database), { source, generation, target })
-    return this.#node.coordinator.level < ANCESTORS_LEVEL ? { owners: asOwners(ancestors) } : { ancestors }
+    return { ancestors: nextAncestors((database) => this.#recordOf(database), { source, generation, target }) }
   }
 
   #recordOf(database: string): DatabaseRecord | undefined {

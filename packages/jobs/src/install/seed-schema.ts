@@ -10,7 +10,6 @@ import {
   type SettingValues,
   type TransferStatus,
 } from '@dbcluster/protocol'
-import { ANCESTORS_LEVEL } from '@dbcluster/protocol/internal'
 import type { InstallRequest } from './plan.js'
 
 /** What {@link seedSchema} needs from the node. */
@@ -40,7 +39,7 @@ export const seedSchema = (
   const stamp = stampOfFile(stamps, file)
   const withLife = (templateGeneration: number | undefined): SeedSchema['decreed'] => ({
     ...(stamp && { stamp }),
-    ...(templateGeneration && coordinator.level >= ANCESTORS_LEVEL && { templateGeneration }),
+    ...(templateGeneration && { templateGeneration }),
   })
   if (kind === 'create') return { decreed: withLife(generation), report: {} }
   const present = (name: string): DatabaseRecord | undefined => coordinator.database(internalName(app, name))

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import type { DatabaseRecord, OverviewResult, Principal } from '@dbcluster/protocol'
-import { CHECKSUM_LEVEL } from '@dbcluster/protocol/internal'
+import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
 import type { Census } from '../census.js'
 import { nodeNames, type ScrubVitals } from '../health/situation.js'
 import type { ScrubGauges } from '../metrics/scrub-metrics.js'
@@ -56,7 +56,7 @@ export const watchScrub = (watched: ScrubWatched, census: Census): ScrubPart => 
     vitals,
     gauges: () => ({ ...vitals(), visits: scrubber.visits, found: repairs.found, damaged: census.damaged() }),
     inOverview: async (principal) =>
-      principal.operator === true && coordinator.admitted && coordinator.level >= CHECKSUM_LEVEL
+      principal.operator === true && coordinator.admitted && coordinator.level >= OLDEST_LEVEL
         ? { scrub: await answers.scrubStatus({ op: 'scrubStatus' }, { principal }) }
         : {},
     start: () => {

@@ -39,7 +39,7 @@ export interface ScrubSources extends ScrubComponents {
 /** The names of the operations on the scrub. */
 export type ScrubOperation = 'scrub' | 'scrubStatus' | 'cancelScrub'
 
-/** Answers the operations on the scrub. Call them only at `CHECKSUM_LEVEL`, because older nodes refuse the report. */
+/** Answers the operations on the scrub. */
 export const answerScrub = (sources: ScrubSources): Answers<ScrubOperation> => {
   const { scrubber, repairs, census, peerId } = sources
   const gather = sources.reports.define({

@@ -1,5 +1,5 @@
 import { backoffMs } from '@dbcluster/base'
-import { CHECKSUM_LEVEL } from '@dbcluster/protocol/internal'
+import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
 import { type ScrubComponents, type Stored, VERDICTS, type Verdict } from './components.js'
 import { newPass, Pass, type PassState } from './pass.js'
 
@@ -148,7 +148,7 @@ export class Scrubber {
     // A short interval shortens the waits too.
     const within = (ms: number): number => Math.min(ms, this.intervalMs / 8 || ms)
     await this.#pause(within(START_DELAY_MS))
-    while (coordinator.level < CHECKSUM_LEVEL || !coordinator.admitted) await this.#pause(within(MINUTE_MS))
+    while (coordinator.level < OLDEST_LEVEL || !coordinator.admitted) await this.#pause(within(MINUTE_MS))
     this.#since ??= { atMs: this.#nowMs(), isVerified: false }
     for (let retries = 0; ; retries += 1) {
       if (this.#dueInMs() <= 0) {

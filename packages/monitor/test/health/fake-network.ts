@@ -48,7 +48,7 @@ export const nodeRecord = (peerId: string, info: Partial<NodeInfo> = {}): NodeRe
 /** Nodes `a`, `b`, … with the real `Health` and `Reports`, one shared set of records, and a clock that the test moves. */
 export class FakeNetwork {
   nowMs = 1_000_000
-  level = 5
+  level = 6
   members: readonly string[]
   readonly records = new Map<string, DatabaseRecord>()
   readonly infos = new Map<string, NodeRecord>()

@@ -8,7 +8,6 @@ import {
   needsLeader,
   toDbClusterError,
 } from '@dbcluster/protocol'
-import { RAW_LEVEL } from '@dbcluster/protocol/internal'
 import {
   type DatabaseComponents,
   forward,
@@ -112,7 +111,7 @@ export class Router implements Routing {
   }
 
   async #whileAwake(route: Route, attempt: number, wokeMs: number): Promise<Served> {
-    const { network, gates, coordinator, countTraffic } = this.#components
+    const { network, gates, countTraffic } = this.#components
     const { record, operation, context, readOnly } = route
     let target = await this.#target(route, attempt)
     if (target === network.peerId) return this.#runHere(route)
@@ -133,10 +132,9 @@ export class Router implements Routing {
       follower === undefined && readOnly && STATELESS.has(operation.op) && holdersOf(record).length > 1
     // Forward the current step instead of the original operation, because the commit of an open transaction is split into two requests.
     const sent = operation.op === 'interact' ? operation : context.request.operation
-    const takesJson = coordinator.level >= RAW_LEVEL
     // The other node would not know of an earlier attempt or a wake, and some bodies report them.
-    const raw = attempt === 1 && wokeMs === 0 && takesJson ? context.request.raw : undefined
-    const options = { operation: sent, raw, takesJson, readOnly: changesNothing(route), leadership, endsAtSilence }
+    const raw = attempt === 1 && wokeMs === 0 ? context.request.raw : undefined
+    const options = { operation: sent, raw, readOnly: changesNothing(route), leadership, endsAtSilence }
     countTraffic('forward', 1)
     const { result, meta } = await forward(network, target, context, options)
     if (context.hops === 0) countTraffic('forwardedRequest', 1)

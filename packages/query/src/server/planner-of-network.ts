@@ -1,4 +1,3 @@
-import { POOL_LEVEL } from '@dbcluster/protocol/internal'
 import { createEvaluator } from '@dbcluster/reader'
 import { commonEngine, Dialect, type Engine, readBuild, refusingSqliteFaults, type SqlPlanner } from '@dbcluster/sql'
 import type { NodeComponents } from './components.js'
@@ -15,11 +14,10 @@ export const dialectOfNetwork = ({ coordinator }: NodeComponents): Dialect =>
 const engineOf = (coordinator: NodeComponents['coordinator']): Engine => {
   const members = new Set(coordinator.roster?.members.map(({ peerId }) => peerId))
   const infos = coordinator.nodes().flatMap(({ peerId, info }) => (members.has(peerId) ? [info.value] : []))
-  const engine = commonEngine(
+  return commonEngine(
     infos.map(({ sqliteVersion, rqliteVersion }) => ({
       version: sqliteVersion,
       options: readBuild(rqliteVersion).options,
     })),
   )
-  return coordinator.level < POOL_LEVEL ? { lacksPool: true, ...engine } : engine
 }

@@ -3,7 +3,6 @@ import { join } from 'node:path'
 import { createChecker, decodeMessage, encodeMessage } from '@dbcluster/protocol'
 import {
   COPY_PIECE_BYTES,
-  KEPT_PAGE_LOGS_LEVEL,
   PAGE_LOG_PROTOCOL,
   type PageLogOffer,
   PageLogRequestSchema,
@@ -55,9 +54,9 @@ export class PageLogHandOver {
   }
 
   async #saveAll(task?: (log: PageLog, signal: AbortSignal) => Promise<void>): Promise<void> {
-    const { coordinator, pageLogs, logger } = this.#node
+    const { pageLogs, logger } = this.#node
     const names = pageLogs.close()
-    if (names.length === 0 || coordinator.level < KEPT_PAGE_LOGS_LEVEL) return
+    if (names.length === 0) return
     const [queue, signal] = [new PQueue({ concurrency: LOGS_AT_ONCE }), AbortSignal.timeout(LIMIT_MS)]
     const save = (name: string): Promise<void> =>
       pageLogs.save(name, task && ((log) => task(log, signal))).catch((error: unknown) => {

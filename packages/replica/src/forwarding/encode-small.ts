@@ -3,7 +3,7 @@ import { encodeMessage } from '@dbcluster/protocol'
 import { RAW_MAX_CHARS } from '@dbcluster/protocol/internal'
 
 /**
- * Encodes a message for a member of `RAW_LEVEL`. A small one becomes one line of JSON, if that keeps all its values. V8 does that in a
+ * Encodes a message for another node. A small one becomes one line of JSON, if that keeps all its values. V8 does that in a
  * fraction of the time of CBOR, whose code is rarely in the processor's cache.
  */
 export const encodeSmall = (message: object): Uint8Array =>

@@ -5,7 +5,6 @@ import {
   type DatabaseRecord,
   DbClusterError,
   decodeMessage,
-  encodeMessage,
   FORWARD_PROTOCOL,
   fromErrorBody,
   mayChange,
@@ -42,8 +41,6 @@ export interface ForwardOptions {
   readonly operation?: Operation
   /** The HTTP body to send instead of the operation. @default none */
   readonly raw?: RawRequest | undefined
-  /** Whether the network has `RAW_LEVEL`. @default false */
-  readonly takesJson?: boolean
   /** The time limit for the response. @default what is left of the request's time */
   readonly timeoutMs?: number
   /** If given, the request fails early when the target node stops responding and another node becomes the leader. @default the request waits */
@@ -64,7 +61,6 @@ export const forward = async (
   {
     readOnly,
     raw,
-    takesJson = false,
     leadership,
     endsAtSilence = false,
     operation = context.request.operation,
@@ -73,7 +69,7 @@ export const forward = async (
 ): Promise<Forwarded> => {
   const timeoutMs = Math.max(1, Math.ceil(Math.min(context.deadline.leftMs(), withinMs)))
   const request = { operation, raw, timeoutMs: Math.max(1, timeoutMs - ANSWER_MARGIN_MS) }
-  const payload = encodeForward(context, request, takesJson ? encodeSmall : encodeMessage)
+  const payload = encodeForward(context, request)
   const signal = network.takesCancelSignal ? (context.deadline.cancelSignal as AbortSignal) : context.deadline.signal
   let answer: Uint8Array
   try {
@@ -95,10 +91,9 @@ export const forward = async (
 const encodeForward = (
   { principal, hops, request: { requestId } }: RequestContext,
   { operation, raw, timeoutMs }: Pick<ClientRequest, 'operation' | 'raw' | 'timeoutMs'>,
-  encode: (message: object) => Uint8Array,
 ): Uint8Array => {
   if (raw === undefined || (operation.op !== 'query' && operation.op !== 'execute'))
-    return encode({ principal, hops: hops + 1, request: { requestId, timeoutMs, operation } })
+    return encodeSmall({ principal, hops: hops + 1, request: { requestId, timeoutMs, operation } })
   const request = { requestId, timeoutMs, form: raw.form, op: operation.op, database: operation.database }
   return encodeWithBody({ principal, hops: hops + 1, request }, raw.body)
 }

@@ -34,7 +34,6 @@ import {
   mayBeMended,
   poolNeedOf,
   preparedStatement,
-  requirePool,
   UUID_FUNCTIONS,
   usesPool,
 } from '@dbcluster/sql/internal'
@@ -227,7 +226,6 @@ export class Rewriter {
       if (!willFail) schema = renewed?.reduce(afterDefinition, schema) ?? redefined?.schema ?? schema
       let after = renewed?.map(({ sql }) => sql) ?? redefined?.after
       if (after !== undefined && [plan.sql, ...after].some(usesPool)) {
-        requirePool(dialect.engine())
         after = [...CREATE_POOL, ...after]
         hides = true
       }

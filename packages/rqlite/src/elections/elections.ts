@@ -44,8 +44,6 @@ export interface ElectionsComponents {
   hasJob?(name: string): boolean
   /** @internal Whether the replica here only waits for the others to stop. @default always false */
   fallsAsleep?(name: string): boolean
-  /** @internal Whether all nodes know packets that have only the changed reports. @default always false */
-  sendsChanges?(): boolean
   /** Holds new operations on a database during the work. Rejects if some stay in progress. */
   whenQuiet(name: string, work: () => Promise<void>): Promise<void>
 }
@@ -207,8 +205,7 @@ export class Elections {
       // A follower may be lost only because its leader has waited for a turn.
       if (task !== 'reelect' || this.#turns.ageMs(entry, nowMs) >= this.#node.times.periodMs) this.#start(entry, task)
     }
-    const asChanges = this.#components.sendsChanges?.() === true
-    for (const [peerId, packet] of this.#peers.packets(() => this.#handovers.leaders().length, asChanges, nowMs))
+    for (const [peerId, packet] of this.#peers.packets(() => this.#handovers.leaders().length, nowMs))
       if (connected.includes(peerId)) this.#components.send(peerId, encodeMessage(packet))
   }
 

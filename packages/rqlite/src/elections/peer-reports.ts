@@ -107,18 +107,14 @@ export class PeerReports {
     })
   }
 
-  /** The packets that are due. @param asChanges whether they may have only the changed reports */
-  *packets(
-    countLeads: () => number,
-    asChanges: boolean,
-    nowMs: number,
-  ): Iterable<readonly [peerId: string, RaftPacket]> {
+  /** The packets that are due. */
+  *packets(countLeads: () => number, nowMs: number): Iterable<readonly [peerId: string, RaftPacket]> {
     for (const [peerId, peer] of this.#peers) {
       const { ours, theirVersion: has, sentAtMs } = peer
       if (nowMs - sentAtMs < this.#times.silenceMs / HEARTBEATS_PER_SILENCE) continue
       if (ours.size === 0 && ours.isConfirmed && Number.isFinite(sentAtMs)) continue
       peer.sentAtMs = nowMs
-      yield [peerId, { version: ours.version, has, leads: countLeads(), ...ours.news(asChanges) }]
+      yield [peerId, { version: ours.version, has, leads: countLeads(), ...ours.news() }]
     }
   }
 

@@ -51,11 +51,10 @@ export class SentReports {
     if (this.#numberOf(version) > this.#base) this.#forgetUpTo(version)
   }
 
-  /** What the other node lacks. @param asChanges whether it knows packets that have only the changes */
-  news(asChanges: boolean): Pick<RaftPacket, 'reports' | 'since' | 'ended'> {
+  /** What the other node lacks. */
+  news(): Pick<RaftPacket, 'reports' | 'since' | 'ended'> {
     if (this.isConfirmed) return {}
-    if (!asChanges || this.#numberOf(this.#confirmed) !== this.#base)
-      return { reports: Object.fromEntries(this.#reports) }
+    if (this.#numberOf(this.#confirmed) !== this.#base) return { reports: Object.fromEntries(this.#reports) }
     const [reports, ended]: [Record<string, RaftReport>, string[]] = [{}, []]
     for (const key of this.#changes.keys()) {
       const report = this.#reports.get(key)

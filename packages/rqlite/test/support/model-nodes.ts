@@ -20,7 +20,6 @@ export class ModelNetwork {
   readonly databases: Member[][]
   readonly followLoadAfterMs: number
   isEnabled = true
-  sendsChanges = true
   isLost = (_from: ModelNode, _to: ModelNode) => false
   sentBytes = 0
 
@@ -92,7 +91,6 @@ export class ModelNode {
             setTimeout(() => other.elections.receive({ from: peerId, payload }), 3)
         },
         isDraining: (other) => network.nodes.some((node) => node.peerId === other && node.isDraining),
-        sendsChanges: () => network.sendsChanges,
         hasJob: () => this.hasJob,
         hasOperations: () => this.hasOperations,
         whenQuiet: async (_name, work) => {

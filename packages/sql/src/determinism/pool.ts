@@ -7,7 +7,6 @@ import type { KnownSchema } from './known-schema.js'
 import { shortageSql } from './marker.js'
 import { DRAWN_TABLE, POOL_TABLE } from './pool-tables.js'
 import type { SchemaRow } from './schema-row.js'
-import { refuse } from './volatile.js'
 
 /*
  * A trigger has no arguments, so it takes its random values from a hidden table, the pool. The node fills the pool before each write
@@ -36,15 +35,6 @@ const DIGITS = /iif\(length\(hex\)>=(\d+),hex,/g
 
 /** Whether a stored definition takes values from the pool. */
 export const usesPool = (sql: string): boolean => sql.includes(`INSERT INTO ${DRAWN_TABLE} `)
-
-/** @throws DbClusterError `NONDETERMINISTIC_SQL` while a node of the network could not run a trigger that uses the pool */
-export const requirePool = ({ lacksPool }: { readonly lacksPool?: boolean }): void => {
-  if (lacksPool === true)
-    refuse(
-      'a trigger can have random values only when all nodes run release 0.6.0 or newer',
-      'finish the upgrade first',
-    )
-}
 
 /** What the triggers that a statement can reach take from the pool. */
 export interface PoolNeed {

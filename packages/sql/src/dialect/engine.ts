@@ -4,8 +4,6 @@ export interface Engine {
   readonly version: string | undefined
   /** The optional functions that it was compiled with: `math`, `geopoly`, `percentile`, `soundex`. `libsql` stands for those that the reader adds. */
   readonly options: readonly string[]
-  /** Some node would not fill the pool of random values for triggers. @default false @internal */
-  readonly lacksPool?: boolean
 }
 
 /** What every supported rqlited can do. */

@@ -1,10 +1,8 @@
 import type { ReplicaState } from '@dbcluster/protocol'
-import { CHECKSUM_LEVEL } from '@dbcluster/protocol/internal'
 import type { HostAnswer } from '../host-questions.js'
 import { onDamage } from './damage.js'
 import { DIFFERS } from './disowned.js'
 import { COMPARE_EVERY_MS, HASHING } from './due-comparisons.js'
-import { lose } from './leaving.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { keyOf, NEVER, type Report, runOf } from './replica.js'
 
@@ -37,20 +35,17 @@ export const compare = (pass: ReconcileContext): boolean => {
 
 /** Publishes the hash of the replica's rows; or, if its snapshot is past the position, a later position. */
 export const onHashed = (pass: ReconcileContext, { question, answer, error }: HostAnswer<'hashContent'>): void => {
-  const { nowMs, integrity, context } = pass
+  const { nowMs, integrity } = pass
   const { hashing } = integrity
   if (error !== undefined) pass.log('warn', 'A replica could not be compared with the others', { error: error.message })
   if (question.period !== pass.period || hashing?.index !== question.at.index) return
   pass.noteIntegrity({ hashing: { ...hashing, againMs: nowMs + HASHING.againMs } })
   if (answer === undefined || positionOf(pass) === undefined) return
   if ('ahead' in answer) return pass.publish({ comparesAt: answer.ahead, content: undefined })
-  const { hash, madeBy, isMalformed } = answer
-  if (isMalformed && context.level < CHECKSUM_LEVEL) return pass.log('warn', 'The file of a replica is malformed')
   const waitsUntilMs = nowMs + HASH_WAIT.ms + HASH_WAIT.times * (nowMs - hashing.sinceMs)
   pass.become({ hashedMs: nowMs })
   pass.noteIntegrity({ wantsComparison: false, waitsUntilMs, hashing: { ...hashing, tries: 0, againMs: 0 } })
-  const found = context.level < CHECKSUM_LEVEL ? { hash, madeBy } : answer
-  pass.publish({ content: { lastIndex: hashing.index, ...found } })
+  pass.publish({ content: { lastIndex: hashing.index, ...answer } })
 }
 
 /**
@@ -61,10 +56,10 @@ export const comparisonOf = (
   pass: ReconcileContext,
   isScrub: boolean,
 ): 'agrees' | 'differs' | 'pending' | 'unknown' => {
-  const { integrity, replica, stopped, context } = pass
+  const { integrity, replica, stopped } = pass
   if (integrity.wokeUnverified && pass.own === undefined) return 'pending'
   const at = positionOf(pass)
-  if (at === undefined || context.level < CHECKSUM_LEVEL) return 'agrees'
+  if (at === undefined) return 'agrees'
   const [own, others] = contentsAt(pass, at)
   if (pass.own?.differs) return 'differs'
   if (stopped !== undefined && !isContradicted(pass)) {
@@ -91,11 +86,11 @@ export const comparisonOf = (
 
 /** Where the replicas are compared: at the end of the log if they sleep, and otherwise at the latest snapshot that any has announced. */
 const positionOf = (pass: ReconcileContext): Position | undefined => {
-  const { replica, saved, placed, stopped, context } = pass
+  const { replica, saved, placed, stopped } = pass
   if (placed.length < 2 || pass.own === undefined || pass.own.damage !== undefined) return undefined
   // A copy and its source must not outvote a third replica. They were compared before the copy.
   if (stopped !== undefined) return saved.copied ? undefined : { index: stopped.lastIndex, term: stopped.lastTerm }
-  if (replica.phase !== 'up' || saved.role !== undefined || context.level < CHECKSUM_LEVEL) return undefined
+  if (replica.phase !== 'up' || saved.role !== undefined) return undefined
   const announced = [pass.own, ...comparedStates(pass)].flatMap(({ comparesAt }) => comparesAt ?? [])
   return announced.reduce((a, b) => (b.index > a.index ? b : a), { index: 0, term: 0 })
 }
@@ -140,11 +135,11 @@ const isContradicted = (pass: ReconcileContext): boolean => {
 }
 
 const isHashDue = (pass: ReconcileContext): boolean => {
-  const { replica, stopped, integrity, context } = pass
+  const { replica, stopped, integrity } = pass
   // The current time instead of that of the stop could make all sleeping replicas hash at once.
   if (!integrity.wantsComparison && replica.processSinceMs < replica.hashedMs + COMPARE_EVERY_MS) return false
   if (stopped?.checksum !== undefined) return isContradicted(pass)
-  return stopped?.run !== 0 && (context.level < CHECKSUM_LEVEL || integrity.verifiedMs !== undefined)
+  return stopped?.run !== 0 && integrity.verifiedMs !== undefined
 }
 
 const hash = (pass: ReconcileContext, at: Position): boolean => {
@@ -175,18 +170,15 @@ const judge = (pass: ReconcileContext, own: Content, all: readonly Content[]): b
   const isAlone = 1 + rivals.filter(({ hash }) => hash === own.hash).length < pass.majority
   const hasHeardAll = all.length >= comparedStates(pass).length
   const differs = hasHeardAll && isAlone && rivals.some(({ hash }) => hash !== own.hash)
-  const mayPublish = pass.context.level >= CHECKSUM_LEVEL
-  if (differs === ((mayPublish ? pass.own : pass.integrity)?.differs ?? false)) return false
+  if (differs === (pass.own?.differs ?? false)) return false
   if (differs) pass.log('error', 'The replicas of a database differ, and no majority agrees')
-  if (mayPublish) pass.publish({ differs: differs || undefined })
-  else pass.noteIntegrity({ differs })
+  pass.publish({ differs: differs || undefined })
   return true
 }
 
 const count = (hashes: readonly string[], hash: string): number => hashes.filter((one) => one === hash).length
 
 const condemn = (pass: ReconcileContext, finding: string): true => {
-  if (pass.context.level < CHECKSUM_LEVEL) lose(pass, DIFFERS)
-  else onDamage(pass, { kind: 'rows', finding })
+  onDamage(pass, { kind: 'rows', finding })
   return true
 }

@@ -1,4 +1,3 @@
-import { CHECKSUM_LEVEL } from '@dbcluster/protocol/internal'
 import type { ReconcileContext } from './reconcile-context.js'
 import { NEVER } from './replica.js'
 
@@ -21,8 +20,8 @@ export const wasComparedToday = ({ replica, nowMs }: ReconcileContext): boolean 
   nowMs < replica.hashedMs + COMPARE_EVERY_MS
 
 /** Whether a sleeper without checksums has the files of an earlier release. They may have been damaged for long, also since their last hash. */
-export const hasEarlierFiles = ({ replica, saved, context }: ReconcileContext): boolean =>
-  context.level >= CHECKSUM_LEVEL && replica.processSinceMs === 0 && saved.role !== 'copy' && !saved.copied
+export const hasEarlierFiles = ({ replica, saved }: ReconcileContext): boolean =>
+  replica.processSinceMs === 0 && saved.role !== 'copy' && !saved.copied
 
 /** Asks for a comparison now. Attempts that have failed begin again. */
 export const wantComparison = (pass: ReconcileContext): void => {

@@ -23,8 +23,6 @@ export interface Integrity {
   }
   /** Until when callers wait for the hashes of the other replicas. */
   readonly waitsUntilMs?: number
-  /** At level 5, whose reports lack that field: no majority of the replicas agrees. */
-  readonly differs?: boolean
 }
 
 /** A caller whose replica has sound files, and who waits for its comparison with the others. */

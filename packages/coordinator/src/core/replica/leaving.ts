@@ -1,6 +1,5 @@
 import { backoffMs } from '@dbcluster/base/portable'
 import { finalName } from '@dbcluster/protocol'
-import { CHECKSUM_LEVEL } from '@dbcluster/protocol/internal'
 import type { CoordinatorEvent } from '../events.js'
 import { disownedBy, fateOf } from './disowned.js'
 import type { ReconcileContext } from './reconcile-context.js'
@@ -92,7 +91,7 @@ export const onFailed = (
   if (saved.role === 'warm') return leave(pass, error)
   pass.report({ status: 'failed', error: error.slice(-2_000) })
   if (replica.phase !== 'up') return
-  if (disputes && pass.context.level >= CHECKSUM_LEVEL && !pass.own?.disputes) {
+  if (disputes && !pass.own?.disputes) {
     // A comparison of the rows shows whether this replica or the leader is wrong.
     pass.publish({ disputes })
     pass.noteIntegrity({ wantsComparison: true })

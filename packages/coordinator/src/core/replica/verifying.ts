@@ -1,4 +1,3 @@
-import { CHECKSUM_LEVEL } from '@dbcluster/protocol/internal'
 import type { CallerRequest } from '../caller-requests.js'
 import type { HostAnswer, HostQuestion, Verified } from '../host-questions.js'
 import { comparisonOf } from './comparing.js'
@@ -29,7 +28,6 @@ export const onVerifyAsked = (
   { name, scrub, isForRead }: CallerRequest<'verify'>,
 ): void => {
   const reply = (result: Verification): void => context.emit({ type: 'answer', askId, result: { ok: true, ...result } })
-  if (context.level < CHECKSUM_LEVEL) return reply({ ...UNKNOWN, mayCopy: true })
   if (replicas.get(name) === undefined) return reply(UNKNOWN)
   replicas.update(name, (pass) =>
     mayVerify(pass) ? askHost(pass, { askId, scrub, isForRead }) : reply(afterPeriod(pass)),
@@ -89,8 +87,8 @@ export const answerVerifiers = (pass: ReconcileContext): boolean => {
 }
 
 const mayVerify = (pass: ReconcileContext): boolean => {
-  const { context, replica, saved, record } = pass
-  if (context.level < CHECKSUM_LEVEL || record === undefined) return false
+  const { replica, saved, record } = pass
+  if (record === undefined) return false
   return pass.stopped !== undefined || (replica.phase === 'up' && saved.role === undefined)
 }
 

@@ -1,6 +1,6 @@
 import { inheritedOrigin, inheritedSources } from '@dbcluster/metadata'
 import { type Decree, finalName, type ReplicaAssignment } from '@dbcluster/protocol'
-import { lifeIdOf, SET_BACK_LEVEL } from '@dbcluster/protocol/internal'
+import { lifeIdOf } from '@dbcluster/protocol/internal'
 import type { CoreContext } from '../../context.js'
 import { highestVote, isVoid, voidDecree } from '../../network/consensus/proposal.js'
 import { type Candidate, candidateOf, chooseNodes, totalCrowding } from '../placement/spread.js'
@@ -48,7 +48,7 @@ export const decide = (context: CoreContext, creation: CreationState): Decision 
   const fresh = { generation: slot.generation, ballot, clusterId: context.freshId(), ...wanted, rqliteMajor, replicas }
   const before = context.table.database(creation.name)
   const origin = inheritedOrigin(before)
-  const originId = before && origin && context.level >= SET_BACK_LEVEL && lifeIdOf(before)
+  const originId = before && origin && lifeIdOf(before)
   const replaces = slot.after
   const ifEmpty = replaces !== undefined && seeding?.request.ifEmpty
   const earlierSources = inheritedSources(context.table.database(finalName(creation.name)))

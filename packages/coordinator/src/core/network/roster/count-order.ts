@@ -12,7 +12,7 @@ export const leadsTo = (earlier: Counted, later: Counted): boolean => {
   return earlier.count <= later.count && (start === undefined || start.id === earlier.starts?.at(-1)?.id)
 }
 
-/** The next count of a node. @param id of its process; undefined below level 6 */
+/** The next count of a node. @param id of its process; undefined while the node is dormant */
 export const nextCount = ({ count, starts = [] }: Counted, id: string | undefined): Counted => {
   const isNew = id !== undefined && id !== starts.at(-1)?.id
   const all = isNew ? [...starts, { id, first: count + 1 }].slice(-STARTS_MAX) : starts

@@ -1,5 +1,5 @@
 import { compareText, type NodeMessageOf, type Roster, type RosterMember } from '@dbcluster/protocol'
-import { EQUAL_NODES_LEVEL } from '@dbcluster/protocol/internal'
+import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
 import { type CoreContext, Part } from '../../context.js'
 import type { AdmissionWait } from './admission-wait.js'
 
@@ -136,6 +136,6 @@ export class Founding extends Part {
     const [draft, first] = [this.#draft, this.#first]
     const report = { member: self, founders: [...founders], ...(first && { first }), ...(draft && { draft }) }
     for (const [peerId, level] of [...announcedLevels].sort())
-      if (level >= EQUAL_NODES_LEVEL) this.context.send(peerId, { type: 'NODE_FOUNDING', ...report })
+      if (level >= OLDEST_LEVEL) this.context.send(peerId, { type: 'NODE_FOUNDING', ...report })
   }
 }

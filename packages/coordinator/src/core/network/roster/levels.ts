@@ -9,7 +9,7 @@ import {
   readVersion,
   versionTooOld,
 } from '@dbcluster/protocol'
-import { EQUAL_NODES_LEVEL, OLDEST_LEVEL, UPGRADE_ADVICE } from '@dbcluster/protocol/internal'
+import { OLDEST_LEVEL, UPGRADE_ADVICE } from '@dbcluster/protocol/internal'
 import { type CoreContext, Part } from '../../context.js'
 
 /** Messages that a node needs to announce its level, and to learn that of the network. */
@@ -138,9 +138,9 @@ export class Levels extends Part {
     this.#unannouncedSinceMs.delete(peerId)
   }
 
-  /** All founders have the level of their messages. One of them may be gone for good, so the network cannot wait for its announcement. */
+  /** Only nodes that can serve take part in a founding. One of them may be gone for good, so the network cannot wait for its announcement. */
   onFounded(): void {
-    this.#raise(EQUAL_NODES_LEVEL)
+    this.#raise(OLDEST_LEVEL)
   }
 
   onMemberRemoved(): void {

@@ -1,5 +1,4 @@
 import type { NodeMessageOf, Roster } from '@dbcluster/protocol'
-import { EQUAL_NODES_LEVEL, SET_BACK_LEVEL } from '@dbcluster/protocol/internal'
 import { type CoreContext, Part } from '../../context.js'
 import { hashOfPage, lastNameOf, pageAfter } from '../consensus/memory-page.js'
 import { MemoryReader, rememberAll } from '../consensus/memory-reader.js'
@@ -117,8 +116,8 @@ export class Membership extends Part {
 
   askToJoin(peerId: string): void {
     this.#components.levels.announce(peerId)
-    const { self, level } = this.context
-    const replaces = this.#mayReplace && level >= EQUAL_NODES_LEVEL
+    const { self, isDormant } = this.context
+    const replaces = this.#mayReplace && !isDormant
     this.context.send(peerId, { type: 'NODE_JOIN_REQUEST', member: self, ...(replaces && { replaces }) })
   }
 
@@ -144,7 +143,7 @@ export class Membership extends Part {
 
   /** The first step of a network's recovery: reads the memory of the members that are still up. */
   readSurvivors(roster: Roster): Pick<MemoryReader, 'advancedAtMs'> {
-    this.#survivors = new MemoryReader(this.context, roster, this.context.level >= SET_BACK_LEVEL)
+    this.#survivors = new MemoryReader(this.context, roster, !this.context.isDormant)
     return this.#survivors
   }
 

@@ -1,5 +1,4 @@
 import type { NodeMessageOf, RosterMember } from '@dbcluster/protocol'
-import { SET_BACK_LEVEL } from '@dbcluster/protocol/internal'
 import { type CoreContext, Part } from '../../context.js'
 import type { NodeCount, OldDisk } from '../../events.js'
 import type { Clones } from './clones.js'
@@ -107,7 +106,7 @@ export class SetBack extends Part {
   }
 
   tick(): void {
-    const { nowMs, config, connected, self, hasChanged, level } = this.context
+    const { nowMs, config, connected, self, hasChanged, isDormant } = this.context
     this.#judgeForks()
     // The answers show which members have not forked.
     if (this.context.isApart) return this.#hasGivenUp ? undefined : this.#askAll()
@@ -118,7 +117,7 @@ export class SetBack extends Part {
     if (isDue) this.#countAtMs = nowMs + config.healthCheckIntervalMs
     if (this.context.disk === 'unproven' && this.#isConfirmed()) this.context.disk = 'current'
     const { disk, mayStart } = this.context
-    const [own, id] = [this.#countOf(self), level < SET_BACK_LEVEL ? undefined : this.#startId]
+    const [own, id] = [this.#countOf(self), isDormant ? undefined : this.#startId]
     // A process counts before it votes or starts a replica, so that its disk shows that it has gone on.
     const isFirst = id !== undefined && id !== own.starts?.at(-1)?.id
     if (disk === 'current' && (isFirst || (isDue && (hasChanged || this.#components.hasAwakeReplicas())))) {
@@ -128,7 +127,7 @@ export class SetBack extends Part {
     }
     // A node that reaches no majority cannot check its disk. It starts its replicas anyway, because they cannot elect a leader alone.
     const isAlone = isDue && disk === 'unproven' && !this.context.isMajorityWithUs(this.#doubts.undoubted(connected))
-    if (mayStart || this.context.isDormant || !(disk === 'current' || isAlone)) return
+    if (mayStart || isDormant || !(disk === 'current' || isAlone)) return
     this.#allowStarts(true)
   }
 
@@ -183,9 +182,10 @@ export class SetBack extends Part {
   }
 
   #send(to: string, member: RosterMember): void {
-    const { disk, level, self } = this.context
+    const { disk, isDormant, self } = this.context
     const message = { type: 'NODE_COUNT', member, ...this.#countOf(member) } as const
-    if (level < SET_BACK_LEVEL) return this.context.send(to, message)
+    // Older nodes refuse a message with the sender.
+    if (isDormant) return this.context.send(to, message)
     const [process, lineage] = [this.#startId, this.#lineage]
     const sender = { process, incarnation: self.incarnation, disk, seen: this.#seen, lineage }
     this.context.send(to, { ...message, sender })
