@@ -1,10 +1,4 @@
-import {
-  type BackupInfo,
-  DbClusterError,
-  type HistoryEntry,
-  type HistoryRequest,
-  parsePosition,
-} from '@dbcluster/protocol'
+import { DbClusterError, type HistoryEntry, type HistoryRequest, parsePosition } from '@dbcluster/protocol'
 import { afterEach, expect, jest, test } from '@jest/globals'
 import { checkBackups } from '../src/commands/backup/check.js'
 import { readWords } from '../src/commands/db/history.js'
@@ -120,32 +114,16 @@ test('a database may be called purge, and a purge takes no filter', () => {
   expect(() => readWords(['shop'], { since: 2, until: 1 })).toThrow('later than')
 })
 
-test('the question before a replacement keeps the time if there is a history, and else names the backup', async () => {
-  const copy: BackupInfo = { taken_at: timeOf(1), stored_bytes: 1, generation: 1 }
-  const at = Date.parse(timeOf(9))
-  expect(await chooseState(answering({ backups: [{ ...copy, image: true }] }), SHOP, { at })).toEqual({
-    text: `what shop held at ${timeOf(9)}`,
-    moment: { atMs: at },
-  })
-  expect((await chooseState(answering({ backups: [copy] }), SHOP, { at })).moment).toEqual({
-    atMs: Date.parse(timeOf(1)),
-  })
-  expect((await chooseState(answering({ backups: [copy] }), SHOP, { before: '1.0.7' })).moment).toEqual({
-    before: '1.0.7',
-  })
-})
-
-test('without a moment, the question names the backup that a serving database goes back to', async () => {
-  const backups = [{ taken_at: timeOf(1), stored_bytes: 1, generation: 1, image: true }]
-  expect(await chooseState(answering({ backups }), SHOP, {})).toEqual({
-    text: expect.stringContaining(`the backup of ${timeOf(1)}`),
-    moment: {},
-  })
+test('a replacement needs no preview of a position, and is not offered the present state of its own database', async () => {
+  const line = answering({ time: timeOf(5), generation: 2, has_ended: false, is_present: true, notes: [] })
+  expect((await chooseState(line, SHOP, { before: '1.0.7', isOverItself: true })).moment).toEqual({ before: '1.0.7' })
+  await expect(chooseState(line, SHOP, { isOverItself: true })).rejects.toMatchObject({ code: 'INVALID_REQUEST' })
+  expect((await chooseState(line, SHOP, {})).moment).toEqual({})
 })
 
 test('the question shows the moment that the node would take, keeps it, and says if it is the present', async () => {
   const preview = { time: timeOf(5), generation: 2, has_ended: false, is_present: true, notes: [] }
-  expect(await chooseState(answering(preview), SHOP, {})).toEqual({
+  expect(await chooseState(answering(preview), SHOP, { at: Date.parse(timeOf(9)) })).toEqual({
     text: `what shop held at ${timeOf(5)} (generation 2)`,
     moment: { atMs: Date.parse(timeOf(5)) },
     remarks: expect.stringContaining('present state'),

@@ -72,26 +72,10 @@ describe('a restore before a position', () => {
 })
 
 describe('a restore without a moment', () => {
-  test('takes the last backup of a database that serves, whether or not that has answered', async () => {
-    const a = await write()
-    expect(await world.net.restore(undefined, { serving: 1 })).toMatchObject({ content: a.content, notes: [] })
-    const b = await write()
-    for (const shipped of [b.position, undefined])
-      expect(await world.net.restore(undefined, { serving: 1, shipped })).toMatchObject({
-        content: a.content,
-        notes: [expect.stringContaining('the history has later writes')],
-      })
-  })
-
-  test('goes back by the interval of backups at most', async () => {
-    const [, , , d] = await writeFour()
-    await world.net.tick(2 * HOUR_MS)
-    expect(await world.net.restore(undefined, { serving: 1 })).toMatchObject({ content: d.content })
+  test('has the writes after the last backup of a database that serves', async () => {
     await write()
-    expect(await world.net.restore(undefined, { serving: 1 })).toMatchObject({
-      content: d.content,
-      timeMs: world.net.nowMs - HOUR_MS,
-    })
+    const { content, position: shipped } = await write()
+    expect(await world.net.restore(undefined, { shipped })).toMatchObject({ content, notes: [] })
   })
 
   test('does not go back to the image from before the first table', async () => {
@@ -99,17 +83,16 @@ describe('a restore without a moment', () => {
     await world.net.tick()
     const content = world.net.write()
     const shipped = await world.net.node().shipNow(DATABASE, signal)
-    expect(await world.net.restore(undefined, { serving: 1, shipped })).toMatchObject({ content })
+    expect(await world.net.restore(undefined, { shipped })).toMatchObject({ content })
   })
 
-  test('takes the last stored state of any other, and says where the history ends', async () => {
+  test('takes the last stored state of a database that has not answered, and says where the history ends', async () => {
     const [, , , d] = await writeFour()
-    for (const serving of [undefined, 2])
-      expect(await world.net.restore(undefined, { serving })).toEqual({
-        content: d.content,
-        timeMs: d.storedMs,
-        notes: [expect.stringContaining(`ends at ${timeOf(d.storedMs)}`)],
-      })
+    expect(await world.net.restore()).toEqual({
+      content: d.content,
+      timeMs: d.storedMs,
+      notes: [expect.stringContaining(`ends at ${timeOf(d.storedMs)}`)],
+    })
   })
 })
 
@@ -118,7 +101,7 @@ test('a time after the last segment is exact only if the database has confirmed 
   const { net } = world
   await net.tick(HOUR_MS)
   const atMs = net.nowMs - 1
-  expect(await net.restore(atMs, { shipped, serving: 1 })).toEqual({ content, timeMs: atMs, notes: [] })
+  expect(await net.restore(atMs, { shipped })).toEqual({ content, timeMs: atMs, notes: [] })
   expect(await net.restore(atMs)).toEqual({ content, timeMs: storedMs, notes: [expect.stringContaining('ends at')] })
   expect(await net.restore(atMs + HOUR_MS, { shipped })).toEqual({
     content,

@@ -241,14 +241,15 @@ test('a restore gets the entries that a merge has moved since its plan', async (
   expect([world.store.packs(), indexes]).toEqual([[], planned])
 })
 
-test('a merged segment that ends in a sleep has no writes after the last backup', async () => {
+test('a merged segment that ends in a sleep gives the latest state without a note', async () => {
   const net = await begin()
   await writeBoth()
   await net.node().backUpNow(DATABASE, { signal })
+  const shipped = await net.node().shipNow(DATABASE, signal)
   net.sleep()
   await net.tick()
   await net.tick(MERGE_MS)
-  expect(await net.restore(undefined, { serving: 1 })).toMatchObject({ content: net.database().contentAt(), notes: [] })
+  expect(await net.restore(undefined, { shipped })).toMatchObject({ content: net.database().contentAt(), notes: [] })
 })
 
 test('a damaged pack fails its moments as damaged, and after a merge as a gap. It stays until a purge', async () => {

@@ -337,13 +337,13 @@ export interface Options {
   readonly backup: {}
   readonly checkBackups: {}
   readonly previewRestore: {
-    /** What the database held at this time. @default a branch: the present. A restore: the last backup, if the database is awake */
+    /** What the database held at this time. @default a branch: the present. A restore: the latest state, but it cannot replace a working database with itself */
     readonly at?: Date | string | undefined
     /** The id of the network that made the backup. Use it to restore from an earlier network that used the same backup store. @default this network if it has a non-empty backup of the database; otherwise any other network */
     readonly network?: string | undefined
   }
   readonly restore: {
-    /** What the database held at this time. @default a branch: the present. A restore: the last backup, if the database is awake */
+    /** What the database held at this time. @default a branch: the present. A restore: the latest state, but it cannot replace a working database with itself */
     readonly at?: Date | string | undefined
     /** In place of a time: the state just before the write at this position, such as `1.0.5812`. At most 64 characters. */
     readonly before?: string | undefined
@@ -374,7 +374,7 @@ export interface Options {
   }
   readonly purgeHistory: {}
   readonly branch: {
-    /** What the database held at this time. @default a branch: the present. A restore: the last backup, if the database is awake */
+    /** What the database held at this time. @default a branch: the present. A restore: the latest state, but it cannot replace a working database with itself */
     readonly at?: Date | string | undefined
     /** In place of a time: the state just before the write at this position, such as `1.0.5812`. At most 64 characters. */
     readonly before?: string | undefined

@@ -1625,7 +1625,12 @@ export const DECLARED = {
       type: "object",
       properties: {
         database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
-        atMs: { minimum: 0, maximum: 8640000000000000, type: "integer", description: "What the database held at this time. Default: a branch: the present. A restore: the last backup, if the database is awake." },
+        atMs: {
+          minimum: 0,
+          maximum: 8640000000000000,
+          type: "integer",
+          description: "What the database held at this time. Default: a branch: the present. A restore: the latest state, but it cannot replace a working database with itself.",
+        },
         network: {
           type: "string",
           pattern: "^[0-9a-f]{32}$",
@@ -1646,7 +1651,12 @@ export const DECLARED = {
         database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
         job: { type: "string", pattern: "^[0-9a-f]{32}$", title: "32 random hex digits", description: "The same id gives the same job, so the request can be retried. Default: the node chooses one." },
         repeated: { type: "boolean", description: "An earlier request with this id may have begun the job. While a node is silent, a failure is then `OUTCOME_UNKNOWN`." },
-        atMs: { minimum: 0, maximum: 8640000000000000, type: "integer", description: "What the database held at this time. Default: a branch: the present. A restore: the last backup, if the database is awake." },
+        atMs: {
+          minimum: 0,
+          maximum: 8640000000000000,
+          type: "integer",
+          description: "What the database held at this time. Default: a branch: the present. A restore: the latest state, but it cannot replace a working database with itself.",
+        },
         before: { type: "string", maxLength: 64, description: "In place of a time: the state just before the write at this position, such as `1.0.5812`." },
         as: { type: "string", maxLength: 256, description: "The name of the new database. In the SDK, it defaults to the name of the original database." },
         replace: { type: "boolean", default: false, description: "Whether the restore may replace a database that has tables." },
@@ -1706,7 +1716,12 @@ export const DECLARED = {
         database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
         job: { type: "string", pattern: "^[0-9a-f]{32}$", title: "32 random hex digits", description: "The same id gives the same job, so the request can be retried. Default: the node chooses one." },
         repeated: { type: "boolean", description: "An earlier request with this id may have begun the job. While a node is silent, a failure is then `OUTCOME_UNKNOWN`." },
-        atMs: { minimum: 0, maximum: 8640000000000000, type: "integer", description: "What the database held at this time. Default: a branch: the present. A restore: the last backup, if the database is awake." },
+        atMs: {
+          minimum: 0,
+          maximum: 8640000000000000,
+          type: "integer",
+          description: "What the database held at this time. Default: a branch: the present. A restore: the latest state, but it cannot replace a working database with itself.",
+        },
         before: { type: "string", maxLength: 64, description: "In place of a time: the state just before the write at this position, such as `1.0.5812`." },
         as: { type: "string", maxLength: 256, description: "The name of the branch." },
         expiresAtMs: { minimum: 0, maximum: 8640000000000000, type: "integer", description: "When the nodes delete the branch. Default: never." },

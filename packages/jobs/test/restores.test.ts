@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { Backups, type BackupsComponents, DirectoryStore } from '@dbcluster/backup'
+import type { CallerRequest } from '@dbcluster/coordinator'
 import {
   type BackupInfo,
   DbClusterError,
@@ -132,6 +133,29 @@ const storeWithBackupOf = async (database: string) => {
   await backups.catalog().save(copy, new AbortController().signal)
   return { store, backups }
 }
+
+test('a database is replaced by its own past only with a time or a backup', async () => {
+  const { backups } = await storeWithBackupOf('app_users')
+  const world = worldWith({ removed: [], records: [recordOf('app_users')], optional: { backups } })
+  const { replicas, gates, coordinator } = world.components
+  const stopped = { clusterId: 'c'.repeat(32), run: 3, lastIndex: 7, lastTerm: 2, voters: [] }
+  const { ask } = coordinator
+  Object.assign(coordinator, {
+    ask: async (request: CallerRequest) => (request.kind === 'proveAsleep' ? { proof: stopped } : ask(request)),
+    ownReplica: () => ({ leaderless: false, stopped }),
+  })
+  Object.assign(replicas, { file: () => file, stopRecord: async () => stopped })
+  gates.close('app_users')
+  const operation = { op: 'restore', database: 'users', as: 'users', replace: true } as const
+  await expect(world.result(operation)).rejects.toMatchObject({
+    code: 'INVALID_REQUEST',
+    hint: expect.stringContaining('--at'),
+  })
+  expect(world.audited.filter(({ outcome }) => outcome === 'done')).toEqual([])
+  let status = await world.result<TransferStatus>({ ...operation, atMs: END_MS })
+  while (status.phase !== 'done') status = await world.result({ op: 'transfer', transfer: status.transfer })
+  expect(status).toMatchObject({ rows: 2 })
+})
 
 test('the backup of another database is marked in lists, and neither previewed nor restored', async () => {
   const { store, backups } = await storeWithBackupOf('app_alice')

@@ -55,7 +55,7 @@ export const createNodeHistory = (init: BackupsInit, components: BackupsComponen
     intervalMs: history?.mergeIntervalMs ?? MERGE_INTERVAL_MS,
     keepMs: historyKeepMs,
   })
-  const reader = new HistoryReader(packs, { keepMs: history?.keepMs ?? 0, intervalMs: init.intervalMs, nowMs })
+  const reader = new HistoryReader(packs, { keepMs: history?.keepMs ?? 0, nowMs })
   const writer =
     history &&
     source &&

@@ -36,9 +36,9 @@ interface Target {
 export const hasTables = async (
   node: TargetComponents,
   context: RequestContext,
-  { database, record }: Target,
+  { database, ...target }: Target & Pick<OwnRequest, 'timeoutMs'>,
 ): Promise<boolean> => {
-  const result = await runOwn(node, context, { record, operation: { op: 'schema', database } })
+  const result = await runOwn(node, context, { ...target, operation: { op: 'schema', database } })
   return (result as OperationResults['schema']).tables.length > 0
 }
 
@@ -115,6 +115,16 @@ const sealWhenDue = async (
     sealed = generation
   }
 }
+
+/** A replacement may be the repair of an unavailable database, so it waits only this long for a read of it. */
+export const TARGET_WAITS_MS = 5_000
+
+/** Whether the database is known to have no table or view. */
+export const isKnownEmpty = (node: TargetComponents, context: RequestContext, target: Target): Promise<boolean> =>
+  hasTables(node, context, { ...target, timeoutMs: TARGET_WAITS_MS }).then(
+    (has) => !has,
+    () => false,
+  )
 
 interface OwnRequest {
   readonly record: DatabaseRecord

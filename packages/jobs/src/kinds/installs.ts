@@ -2,8 +2,9 @@ import { checkExpiry } from '@dbcluster/admin'
 import { authorize } from '@dbcluster/auth'
 import { settingValuesOf } from '@dbcluster/metadata'
 import { DbClusterError, internalName, OPERATIONS, type TransferStatus } from '@dbcluster/protocol'
-import type { RequestContext } from '@dbcluster/replica'
+import { damageError, type RequestContext } from '@dbcluster/replica'
 import { withChangeOfOriginal } from '../install/branch-point.js'
+import { isKnownEmpty } from '../install/empty-target.js'
 import { readFirstSettings } from '../install/first-settings.js'
 import { Install, type InstallComponents } from '../install/install.js'
 import { fromPast, type PastComponents } from '../install/sources/past.js'
@@ -43,7 +44,22 @@ export const restore = (
   const install = new Install(node, context, request)
   return fromPast(node, context, operation, async (source, fromNetwork) => {
     await install.check()
+    if (replace && target === database) await checkNamesState(node, context, operation)
     return install.start(source, start, target === database ? fromNetwork : undefined)
+  })
+}
+
+/** The latest state of a working database is the database itself, so its caller must say which state is meant. */
+const checkNamesState = async (
+  node: InstallComponents,
+  context: RequestContext,
+  { database, atMs, before, network }: Omit<JobOrder<'restore'>, 'start'>,
+): Promise<void> => {
+  const record = node.coordinator.database(internalName(context.principal.app, database))
+  if (record === undefined || (atMs ?? before ?? network) !== undefined || damageError(record) !== undefined) return
+  if (await isKnownEmpty(node, context, { database, record })) return
+  throw new DbClusterError('INVALID_REQUEST', `${database} exists, so a restore over it needs a time or a position`, {
+    hint: `give at (--at) or before (--before). \`dbcluster backup list ${database}\` has the times of its backups`,
   })
 }
 

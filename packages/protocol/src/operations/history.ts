@@ -79,7 +79,7 @@ export interface HistoryOperations {
 export interface Moment {
   /**
    * What the database held at this time.
-   * @default a branch: the present. A restore: the last backup, if the database is awake
+   * @default a branch: the present. A restore: the latest state, but it cannot replace a working database with itself
    * @http at @guess time timestamp date moment when until before
    */
   readonly atMs?: TimeMs

@@ -18,8 +18,6 @@ import { describeGap, type WalkInit, walkBack } from './walk-back.js'
 export interface HistoryReaderInit {
   /** How long segments are kept. 0: this node keeps no history. */
   readonly keepMs: number
-  /** A restore without a moment goes back so far at most. @default no limit */
-  readonly intervalMs?: number
   nowMs(): number
 }
 
@@ -60,9 +58,8 @@ export class HistoryReader {
     const nowMs = this.#init.nowMs()
     const backups = init.copies.flatMap(({ stored }) => stored ?? [])
     const { store, timelines } = await this.#open(init.database, backups, signal)
-    const { keepMs, intervalMs = Number.POSITIVE_INFINITY } = this.#init
-    const keptSinceMs = nowMs - keepMs
-    const planning = { ...init, store, signal, backups, timelines, nowMs, intervalMs, keptSinceMs }
+    const keptSinceMs = nowMs - this.#init.keepMs
+    const planning = { ...init, store, signal, backups, timelines, nowMs, keptSinceMs }
     return init.before === undefined ? planAt(planning) : planBefore(planning, init.before)
   }
 

@@ -35,7 +35,7 @@ export const planAt = async (planning: Planning): Promise<RestorePlan | undefine
 
 /** @param copy the newest one at the time */
 const inGenerationOf = async (planning: Planning, copy: Restorable): Promise<RestorePlan> => {
-  const { atMs = Number.POSITIVE_INFINITY, network, serving } = planning
+  const { atMs = Number.POSITIVE_INFINITY } = planning
   const plan = await fromCopy(planning, copy, atMs)
   const missing = await uncopiedGeneration(planning, copy, atMs)
   if (missing !== undefined) {
@@ -43,11 +43,7 @@ const inGenerationOf = async (planning: Planning, copy: Restorable): Promise<Res
     const note = `generation ${missing.generation} has no backup, so this is the last state of the one before`
     return { ...plan, notes: [note, ...plan.notes] }
   }
-  if (planning.atMs === undefined)
-    return copy.stored?.network === network && copy.info.generation === serving
-      ? lastBackup(planning, copy, plan)
-      : plan
-  if (atMs <= planning.nowMs) return plan
+  if (planning.atMs === undefined || atMs <= planning.nowMs) return plan
   return { ...plan, notes: [`${timeOf(atMs)} is in the future, so this is the last state`, ...plan.notes] }
 }
 
@@ -65,22 +61,6 @@ const chooseCopy = (copies: readonly Restorable[], atMs: number): Restorable | u
     atMs,
   )
   return copies.find(({ info }) => info === chosen)
-}
-
-/**
- * Scripts make a backup, try something, and restore without a time to undo it. The present state would be of no use to them. But they
- * count on a backup in each `backup.interval`, and images are rarer. So the history makes up for an older one.
- * @param latest the plan for the last stored state
- */
-const lastBackup = async (planning: Planning, copy: Restorable, latest: RestorePlan): Promise<RestorePlan> => {
-  if (copy.stored?.note?.isEmpty === true) return latest
-  const index = copy.info.position?.index ?? 0
-  const later = latest.replay && lastWriteIn(latest.replay.chain)
-  if (later === undefined || later.last <= index) return asItIs(planning, copy)
-  const oldestMs = planning.nowMs - planning.intervalMs
-  if (later.throughMs <= oldestMs) return latest
-  const plan = takenAtMs(copy) < oldestMs ? await fromCopy(planning, copy, oldestMs) : asItIs(planning, copy)
-  return { ...plan, notes: ['the history has later writes: give a time to include them'] }
 }
 
 /** @param copy the newest one at the time */

@@ -23,13 +23,11 @@ export interface RestoreInit {
   readonly network: string
   /** The oldest state first. */
   readonly copies: readonly Restorable[]
-  /** With neither, the last stored state is restored, unless it is that of `serving`. */
+  /** With neither, the last stored state is restored. */
   readonly atMs?: number | undefined
   readonly before?: HistoryPosition | undefined
   /** The database has just confirmed that it had no writes beyond this position. */
   readonly shipped?: HistoryPosition | undefined
-  /** The generation that is awake, with a majority of its replicas. Without a moment, it goes back to its last backup. */
-  readonly serving?: number | undefined
   /** Whether a generation whose copies are empty gives way to an earlier one. */
   readonly skipsEmpty: boolean
   /** Whether an entry may have created a table. */
@@ -54,8 +52,6 @@ export interface Planning extends RestoreInit {
   readonly backups: readonly Backup[]
   readonly timelines: readonly Timeline[]
   readonly nowMs: number
-  /** `backup.interval` */
-  readonly intervalMs: number
   /** Segments before this time may have expired. */
   readonly keptSinceMs: number
 }

@@ -128,7 +128,9 @@ test('the settings of a sleeper reach the store by themselves, and come back wit
     const texts = await Promise.all(records.map((path) => readFile(join(store, path), 'utf8')))
     return texts.some((text) => text.includes('"labels.plan": "free"'))
   })
-  await expect(dbcluster('db', 'restore', 'demo_books', '--replace', '--yes')).rejects.toThrow('is protected')
+  await expect(dbcluster('db', 'restore', 'demo_books', '--at', 'now', '--replace', '--yes')).rejects.toThrow(
+    'is protected',
+  )
   await dbcluster('db', 'restore', 'demo_books', '--as', 'copy')
   const labels = { ...settings.labels, restored_from: 'books' }
   expect(await settingsAt(2, 'copy')).toEqual({ ...settings, labels, database: 'copy' })

@@ -76,7 +76,7 @@ export const describeErasure = (of: () => TestCluster, store: string): void =>
         first.key = (await keyFor('acme')).key
         await using own = clientWith(first.key)
         first.token = (await own.tokens.create('acme', { scope: 'write' })).token
-        await own.backups.restore('acme', { replace: true })
+        await own.backups.restore('acme', { replace: true, at: new Date() })
         const libsql = createLibsqlClient({ url: nodeAt(cluster, 1).url, authToken: first.token })
         expect((await libsql.execute('SELECT v FROM t')).rows[0]?.v).toBe('FIRST-OWNER')
         libsql.close()

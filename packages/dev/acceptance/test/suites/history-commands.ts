@@ -171,12 +171,12 @@ export const describeHistoryCommands = (of: () => TestCluster): void =>
         expect([labels, expires_at]).toEqual([{ restored_from: shop }, null])
       })
 
-      test('a replacement without a moment says first when it would give the present state', async () => {
+      test('a replacement without a moment is refused before its question', async () => {
         const database = `${shop}-now`
         await hibernate(cluster, 0, database)
         expect(await run('db', 'restore', database, '--replace')).toMatchObject({
           code: 1,
-          stdout: expect.stringContaining(`${database}: that is its present state`),
+          stderr: expect.stringContaining('--at or --before'),
         })
       })
 

@@ -79,8 +79,8 @@ export const describeMoments = (of: () => TestCluster, store: SwitchedStore): vo
       await writeSoon(cluster, 0, 'undone', 4)
       const kept = await segmentsOf('undone')
       expect(await backups.restore('undone', { at: await now(), as: 'four' })).toMatchObject({ rows: 4 })
-      // Without a time, a database that serves goes back to its last backup.
-      expect(await backups.restore('undone', { as: 'three' })).toMatchObject({ rows: 3 })
+      expect(await backups.restore('undone', { as: 'latest' })).toMatchObject({ rows: 4 })
+      await expect(backups.restore('undone', { replace: true })).rejects.toMatchObject({ code: 'INVALID_REQUEST' })
       await writeSoon(cluster, 0, 'undone', 5)
       const at = await now()
       const lost = (await segmentsOf('undone')).filter((path) => !kept.includes(path))

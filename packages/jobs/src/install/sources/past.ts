@@ -14,7 +14,6 @@ import {
   shipQuarantined,
 } from '@dbcluster/admin'
 import { describeBackup, lastWriteOf, planWithoutHistory, type Restorable, type RestorePlan } from '@dbcluster/backup'
-import { databaseHealth, toldCondition } from '@dbcluster/metadata'
 import {
   type BackupInfo,
   DbClusterError,
@@ -149,7 +148,6 @@ const findPast = async (
     atMs,
     before,
     shipped,
-    serving: network === undefined ? servingGeneration(node, name) : undefined,
     skipsEmpty: network === undefined,
     createsTable,
   }
@@ -184,17 +182,6 @@ const positionOf = (node: PastComponents, { atMs, before }: Moment): HistoryPosi
     })
   backupsOf(node)
   return position
-}
-
-/** Returns a database's generation if it is awake and available. This uses only local metadata, so that a slow node cannot affect a restore. */
-const servingGeneration = ({ coordinator, network }: PastComponents, name: string): number | undefined => {
-  const record = coordinator.database(name)
-  if (record === undefined) return undefined
-  const reached = new Set([network.peerId, ...network.connectedPeers()])
-  const { status } = databaseHealth(record, (peerId) =>
-    reached.has(peerId) ? toldCondition(record, peerId) : 'unreachable',
-  )
-  return status === 'unavailable' || status === 'hibernating' ? undefined : record.decree.generation
 }
 
 const createsTable = (record: HistoryRecord): boolean =>
