@@ -128,6 +128,31 @@ test('rows that are large and small are written alike', () => {
   expect(contentOf(bench.load(text).path)).toEqual(contentOf(from))
 })
 
+describe('a wide table', () => {
+  const namesOf = (count: number): readonly string[] => Array.from({ length: count }, (_, at) => `c${at}`)
+  /** Its rowids have a gap, so SQL text needs one value more than the table has columns. */
+  const wide = (count: number, options = ''): string => {
+    const values = namesOf(count).map((_, at) => [at, `'t${at}'`, 'NULL', "x'00'", 0.5][at % 5])
+    return bench.database(`CREATE TABLE t (${namesOf(count)}, PRIMARY KEY (c0)) ${options};
+      INSERT INTO t (c0) VALUES (-1); INSERT INTO t VALUES (${values}); DELETE FROM t WHERE c0 = -1`)
+  }
+
+  test.each(['', 'WITHOUT ROWID'])('with 2,000 columns is exported, loaded again and hashed %s', (options) => {
+    const file = wide(2_000, options)
+    const again = bench.load(bench.write(file, 'sql')).path
+    expect(bench.rows(again, 'SELECT * FROM t')).toEqual(bench.rows(file, 'SELECT * FROM t'))
+    const fields = namesOf(2_000).map((_, at) => [at, `"t${at}"`, '', '00', 0.5][at % 5])
+    expect(written(file, 'csv', 't').split('\r\n')[1]).toBe(fields.join())
+    expect(hashContent({ file, isReplica: true })).toEqual(hashContent({ file: again }))
+  })
+
+  test('has the hash that release 0.6.0 gives it', () => {
+    expect(hashContent({ file: wide(400) }).hash).toBe(
+      '8211100b569d95fca1260dc344586158dd96c7f4cb0e8bc804c881d4b0e9adf2',
+    )
+  })
+})
+
 describe('the hash of what a database holds', () => {
   const MAKE = 'CREATE TABLE t (a UNIQUE); CREATE TABLE other (b); INSERT INTO t VALUES (1), (2);'
 

@@ -1,5 +1,6 @@
 // Names that only dbcluster's own packages use. Any release may change them.
 
+export { chained } from './chained.js'
 export { clientDefinition, type Unloadable } from './client-definition.js'
 export { checkLosses, followLosses, type Loss, mayBeMended } from './determinism/dropped-references.js'
 export {

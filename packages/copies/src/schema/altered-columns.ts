@@ -1,4 +1,5 @@
 import { conversionOf, quoteIdentifier } from '@dbcluster/sql'
+import { chained } from '@dbcluster/sql/internal'
 import { messageOf } from '../failure-of.js'
 import { type Database, firstValue, rowsOf } from '../open-database.js'
 import type { OnNote } from '../text/line-error.js'
@@ -153,7 +154,7 @@ const hasSameRows = (database: Database, index: string, table: string): boolean 
   const differences = [
     `SELECT count(${key}) FROM ${rows} EXCEPT SELECT count(${key}) FROM ${entries}`,
     `SELECT ${key} FROM ${rows} EXCEPT SELECT ${key} FROM ${entries}`,
-    `SELECT ${texts} FROM ${rows} WHERE ${isStored.join(' AND ')} EXCEPT SELECT ${texts} FROM ${entries}`,
+    `SELECT ${texts} FROM ${rows} WHERE ${chained(isStored, ' AND ')} EXCEPT SELECT ${texts} FROM ${entries}`,
   ]
   try {
     return differences.every((sql) => firstValue(database, `${sql} LIMIT 1`) === undefined)

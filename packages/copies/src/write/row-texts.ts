@@ -1,4 +1,5 @@
 import { quoteIdentifier } from '@dbcluster/sql'
+import { chained } from '@dbcluster/sql/internal'
 import { type Database, firstValue } from '../open-database.js'
 import type { TableShape } from './table-shape.js'
 
@@ -37,8 +38,10 @@ export function* rowTexts(database: Database, table: TableShape, expression: str
 
 /** How many rows fit in one text, even if all are as long as the longest one. */
 const rowsAtATime = (database: Database, { name, visible }: TableShape): number => {
-  const length = visible.map((column) => `ifnull(octet_length(${quoteIdentifier(column)}), 0)`).join(' + ')
-  const longest = Number(firstValue(database, `SELECT max(${length}) FROM ${quoteIdentifier(name)}`) ?? 0)
+  const lengths = visible.map((column) => `ifnull(octet_length(${quoteIdentifier(column)}), 0)`)
+  const longest = Number(
+    firstValue(database, `SELECT max(${chained(lengths, '+')}) FROM ${quoteIdentifier(name)}`) ?? 0,
+  )
   // Blobs have two digits for each byte.
   return Math.min(ROWS_MAX, Math.max(1, Math.floor(TEXT_BYTES / (2 * longest + 1))))
 }

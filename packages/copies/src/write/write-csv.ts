@@ -1,5 +1,6 @@
 import { DbClusterError, needsApostrophe } from '@dbcluster/protocol'
 import { quoteIdentifier } from '@dbcluster/sql'
+import { chained } from '@dbcluster/sql/internal'
 import { type Database, firstValue } from '../open-database.js'
 import { isOwnTable } from '../schema/internal-tables.js'
 import type { Output } from './output.js'
@@ -33,10 +34,10 @@ export const writeCsv = (
   const write = (rows: Uint8Array): void => output.write(spreadsheet ? withApostrophes(rows) : rows)
   if (spreadsheet) output.write('\ufeff')
   write(Buffer.from(`${shape.visible.map(quoteIdentifier).join(',')}\r\n`))
-  const fields = shape.visible.map((column) => fieldOf(quoteIdentifier(column), spreadsheet)).join(`||','||`)
+  const fields = shape.visible.map((column) => fieldOf(quoteIdentifier(column), spreadsheet))
   const size = firstValue(database, 'SELECT page_count * page_size FROM pragma_page_count, pragma_page_size')
   const maxBytes = shape.isView ? VIEW_BASE_BYTES + 8 * Number(size) : Number.POSITIVE_INFINITY
-  for (const text of rowTexts(database, shape, `${fields}||char(13, 10)`)) {
+  for (const text of rowTexts(database, shape, `${chained(fields, `||','||`)}||char(13, 10)`)) {
     write(text)
     if (output.bytes <= maxBytes) continue
     throw new DbClusterError(

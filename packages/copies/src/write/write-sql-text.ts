@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import { quoteIdentifier } from '@dbcluster/sql'
+import { chained } from '@dbcluster/sql/internal'
 import { withBytesOfStrings } from '../load/text/text-window.js'
 import { type Database, firstValue, rowsOf } from '../open-database.js'
 import { ownersApplicationId } from '../schema/application-id.js'
@@ -68,7 +69,7 @@ const writeRows = (database: Database, name: string, output: Pick<Output, 'write
   const isPartial = rowid.length > 0 || shape.stored.length < shape.visible.length
   const list = isPartial ? `(${[...rowid, ...columns].join(',')})` : ''
   const head = quoteText(`INSERT INTO ${quoteIdentifier(shape.name)}${list} VALUES(`)
-  const values = [...rowid, ...columns.map(literalOf)].join(`||','||`)
+  const values = chained([...rowid, ...columns.map(literalOf)], `||','||`)
   const line = `${head}||${values}||');'||char(10)`
   for (const text of rowTexts(database, shape, isShown === undefined ? line : `iif(${isShown},${line},'')`)) {
     // An import would take a file with other bytes than UTF-8 for windows-1252.
