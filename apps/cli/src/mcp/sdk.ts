@@ -1,4 +1,4 @@
 // The build makes `mcp-sdk.cjs` of this file, so that other commands need not read the protocol's SDK.
 
 export { ProtocolError, ProtocolErrorCode, Server } from '@modelcontextprotocol/server'
-export { serveStdio } from '@modelcontextprotocol/server/stdio'
+export { StdioServerTransport, serveStdio } from '@modelcontextprotocol/server/stdio'

@@ -3,6 +3,7 @@ import type { CallToolResult, Server, ServerContext } from '@modelcontextprotoco
 import { VERSION } from '../version.js'
 import { type Connection, createCall } from './call.js'
 import type { Tool } from './define-tool.js'
+import { createExactInput } from './exact-input.js'
 import { toErrorResult, toResult } from './results.js'
 import type * as Sdk from './sdk.js'
 import { createTools, type McpConfig } from './tools.js'
@@ -41,12 +42,19 @@ export const serveMcp = async (connection: Connection, config: McpConfig): Promi
     })
     return server
   }
-  const serving = sdk.serveStdio(createServer, { onerror: ({ message }) => process.stderr.write(`${message}\n`) })
+  const input = process.stdin.pipe(createExactInput())
+  const serving = sdk.serveStdio(createServer, {
+    transport: new sdk.StdioServerTransport(input),
+    onerror: ({ message }) => process.stderr.write(`${message}\n`),
+  })
   await new Promise((resolve) => {
-    process.stdin.once('end', resolve).once('close', resolve)
+    process.stdin.once('end', resolve).once('close', resolve).on('error', resolve)
+    // The transport pauses its input when it has closed itself, as after a message that is too long.
+    input.once('pause', resolve)
     process.once('SIGINT', resolve).once('SIGTERM', resolve)
   })
   await serving.close()
+  process.stdin.unpipe(input)
   // A cancelled job needs the connection for one more request.
   await Promise.all(running)
 }

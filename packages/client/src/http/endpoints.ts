@@ -54,6 +54,9 @@ const toHttp = (table: FieldTable, input: Json): Json => {
   return sent
 }
 
+/** A `WholeReal` as JSON. The HTTP API wants its digits in quotes. Within a text, the quotes of this form have backslashes. */
+const WHOLE_REAL = /\{"\$real":(-?\d+)\}/g
+
 /** The request that asks for an operation. @throws DbClusterError `INVALID_REQUEST` for an operation that HTTP does not have */
 export const requestOf = (operation: Operation): HttpCall => {
   const { http } = OPERATIONS[operation.op]
@@ -72,8 +75,10 @@ export const requestOf = (operation: Operation): HttpCall => {
     return value
   })
   if (fields.bytes instanceof Uint8Array) return { method, path, body: fields.bytes as Uint8Array<ArrayBuffer> }
-  if (method === 'POST')
-    return { method, path, body: writeJson(fields, { bigIntegers: 'tagged', infinities: 'tagged' }) }
+  if (method === 'POST') {
+    const body = writeJson(fields, { bigIntegers: 'tagged', infinities: 'tagged' })
+    return { method, path, body: body.replace(WHOLE_REAL, '{"$$real":"$1"}') }
+  }
   const query = Object.entries(fields).flatMap(([name, value]) =>
     value === undefined ? [] : [value].flat().map((one) => [name, one]),
   )

@@ -4,6 +4,7 @@ import { type CallComponents, callNodes, timeLimitOf } from '../call-nodes.js'
 import { createBufferedGuard, type GuardComponents } from '../guards/guards.js'
 import { readJsonText } from '../read-json-text.js'
 import { checkContentType, readChunks } from '../request/body.js'
+import { tagExactArguments } from '../request/exact-arguments.js'
 import { readTimeoutMs } from '../request/headers.js'
 import { withIdempotencyKey } from '../request/idempotency-key.js'
 import { parseJson } from '../request/json.js'
@@ -82,6 +83,8 @@ export const readInput = async (
   if (endpoint.takesFile) return { input: { ...pathValues, bytes: Buffer.concat(await readChunks(request, options)) } }
   if (endpoint.source === 'path') return { input: pathValues }
   checkContentType(headers)
-  const body = await readJsonText(components, request, options)
-  return { input: parseJson(body), body }
+  const text = await readJsonText(components, request, options)
+  // The body may be forwarded to a node of release 0.6.0, which takes 4.0 for an integer unless it has a tag.
+  const body = tagExactArguments(text)
+  return { input: parseJson(text, body), body }
 }

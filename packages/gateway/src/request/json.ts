@@ -1,14 +1,16 @@
 import { DbClusterError, isDbClusterError, isInt64, normalizeInteger, parseJsonExactly } from '@dbcluster/protocol'
 import { parse } from 'lossless-json'
+import { INTEGER_MAX_CHARS, tagExactArguments } from './exact-arguments.js'
 
 /**
- * Parses a request's JSON. Integers beyond ±(2^53-1) become bigints instead of being rounded.
+ * Parses a request's JSON. Integers beyond ±(2^53-1) become bigints instead of being rounded, and an argument such as `4.0` stays a REAL.
+ * @param tagged the text with its arguments tagged, if the caller needs that too
  * @throws DbClusterError `INVALID_JSON` with the position of the syntax error
  */
-export const parseJson = (text: string): unknown => {
+export const parseJson = (text: string, tagged = tagExactArguments(text)): unknown => {
   if (!/\S/.test(text)) throw new DbClusterError('INVALID_JSON', 'the body is empty', { hint: 'send a JSON object' })
   try {
-    return parseJsonExactly(text, toInteger)
+    return parseJsonExactly(tagged, toInteger)
   } catch (error) {
     if (isDbClusterError(error)) throw error
     throw invalidJson(text, text.length > LOCATED_MAX_CHARS ? error : (locateSyntaxError(text) ?? error))
@@ -27,9 +29,6 @@ const locateSyntaxError = (text: string): unknown => {
     return error
   }
 }
-
-/** No 64-bit integer has more characters. `BigInt()` takes time quadratic in the length. */
-const INTEGER_MAX_CHARS = 20
 
 const toInteger = (digits: string): number | bigint => {
   const whole = digits.length <= INTEGER_MAX_CHARS ? BigInt(digits) : undefined

@@ -68,8 +68,8 @@ interface Answer {
 const httpApis = (url: string, key: string, database: string): readonly Api[] => {
   const post = async (endpoint: string, fields: object): Promise<Answer> => {
     const headers = { 'x-api-key': key, 'content-type': 'application/json' }
-    // JSON.stringify would drop the sign of -0, which other languages send.
-    const body = writeJson({ database, ...fields }).replace(/"args":\[0,/, '"args":[-0.0,')
+    // Other languages send -0, which is the integer 0. Only -0.0 is a REAL.
+    const body = writeJson({ database, ...fields }).replace(/"args":\[0,/, '"args":[-0,')
     const response = await fetch(`${url}/v1/database/${endpoint}`, { method: 'POST', headers, body })
     return checked(parseJsonExactly(await response.text(), (digits) => normalizeInteger(BigInt(digits))) as Answer)
   }
