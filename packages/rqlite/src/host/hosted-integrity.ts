@@ -6,7 +6,7 @@ import type { ReplicaLogs } from '../history/replica-logs.js'
 import { collectState, type LogPosition } from '../history/state-at.js'
 import { checksumNow } from '../integrity/checksum.js'
 import type { CopyAtRequest, ReplicaIntegrity, VerifyRequest } from '../integrity/replica-integrity.js'
-import { verifySleeper } from '../integrity/sleeping-files.js'
+import { hasChecksums, verifySleeper } from '../integrity/sleeping-files.js'
 import { readStopFile } from '../integrity/stop-file.js'
 import { checksumsOfTwins, twinsOf } from '../integrity/twins.js'
 import { DAMAGED_FRAME, type Damage, MENDED, TWINS_DIFFER, type Verified } from '../integrity/verified.js'
@@ -63,7 +63,9 @@ export class HostedIntegrity implements ReplicaIntegrity {
   /** As {@link verify}, for a task that has the replica's turn. */
   async verifyInTurn(request: VerifyRequest, signal?: AbortSignal): Promise<Verified | undefined> {
     const { name, stopped, takesSnapshot = false } = request
-    const running = this.#components.hosted.get(name)
+    const { dataDir, hosted } = this.#components
+    if (!hasChecksums(dataDir)) return {}
+    const running = hosted.get(name)
     if (running !== undefined) return this.#verifyRunning(running, takesSnapshot, signal)
     return stopped && this.#verifyAsleep(name, stopped, signal)
   }

@@ -1,10 +1,12 @@
 /** Records the checksums of a replica that falls asleep, and verifies them while it sleeps. */
-import { join, relative } from 'node:path'
+import { dirname, join, relative } from 'node:path'
 import type { StopRecord } from '@dbcluster/protocol'
+import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
 import { readCommitted } from '../history/read-committed.js'
 import { raftLogFile } from '../internals/raft-log.js'
 import { bytesOf, replicaFiles } from '../internals/replica-files.js'
 import { snapshotMetaFile, storedSnapshot } from '../internals/snapshot-store.js'
+import { readDataLevel } from '../process/marked-files.js'
 import { checksumOf } from './checksum.js'
 import { readStopFile, type StopFile, writeStopFile } from './stop-file.js'
 import { checksumsOfTwins, mendTwin, twinsOf } from './twins.js'
@@ -17,6 +19,9 @@ export interface SleeperTools {
   readonly signal?: AbortSignal | undefined
 }
 
+/** Whether the replicas of a data directory get checksums. A program that embeds the host may mark no level. */
+export const hasChecksums = (dataDir: string): boolean => readDataLevel(dataDir) >= OLDEST_LEVEL
+
 /**
  * Adds checksums to the record of a replica whose process is gone. It gets none if its twins differ, or cannot be compared.
  * @throws as `checksumOf`
@@ -26,7 +31,7 @@ export const withChecksums = async (
   { checksum: _, ...record }: StopRecord,
   signal?: AbortSignal,
 ): Promise<StopFile & { readonly damage?: Damage }> => {
-  const snapshot = await storedSnapshot(directory)
+  const snapshot = hasChecksums(dirname(directory)) ? await storedSnapshot(directory) : undefined
   if (snapshot === undefined || bytesOf(replicaFiles(directory).wal) > 0) return { record }
   const { database: checksum, snapshot: other } = await checksumsOfTwins(twinsOf(directory, snapshot.id), signal)
   if (checksum !== undefined && checksum === other)
