@@ -87,8 +87,14 @@ export class ExactStatements {
     }
     const json = new ExactJson(bytesMax)
     const reals: number[] = []
-    const result = resultOf(collect(prepared, bound, { json, rowsMax, reals }), json)
-    return types === undefined ? result : { types, reals, ...result }
+    const rows = prepared.plain.iterate(...bound) as IterableIterator<readonly unknown[]>
+    try {
+      const result = resultOf(collect(prepared, rows, { json, rowsMax, reals }), json)
+      return types === undefined ? result : { types, reals, ...result }
+    } finally {
+      // The binding does not reset a statement whose step has failed. The next run would get that error.
+      rows.return?.()
+    }
   }
 
   #compile(sql: string): StatementSyncInstance {
@@ -117,10 +123,13 @@ const columnsOf = (statement: StatementSyncInstance): Required<Pick<JsonRows, 'c
   return { columns: described.map(({ name }) => String(name)), types: described.map(({ type }) => type ?? null) }
 }
 
-/** What makes two statements differ once they are prepared. */
-export const keyOf = ({ sql, writtenSql = sql, withObjects, withTypes }: ReadStatement): string => {
-  const text = writtenSql === sql ? sql : `${sql}\0${writtenSql}`
-  return withObjects === true || withTypes === true ? `\0${withObjects}${withTypes}${text}` : text
+/**
+ * What makes two statements differ once they are prepared. The binding's `iterate` keeps the values of the run before. So two runs share
+ * a statement only if they bind the same parameters.
+ */
+export const keyOf = ({ sql, writtenSql = sql, withObjects, withTypes, params, named }: ReadStatement): string => {
+  const bound = named === undefined ? params.length : JSON.stringify([params.length, ...Object.keys(named)])
+  return `${bound} ${withObjects} ${withTypes} ${writtenSql === sql ? sql : `${sql}\0${writtenSql}`}`
 }
 
 /** A tenant can call these functions too, and must not get a larger limit that way. */
@@ -131,15 +140,15 @@ const NAMES_MAX_CHARS = 48 * 1024 * 1024
 
 /** Reads rows one at a time, up to the first one beyond the limit. It adds the positions of whole reals to `reals`. */
 const collect = (
-  { plain, columns, withObjects }: ExactStatement,
-  bound: readonly unknown[],
+  { columns, withObjects }: ExactStatement,
+  rows: Iterable<readonly unknown[]>,
   { json, rowsMax, reals }: { readonly json: ExactJson; readonly rowsMax: number; readonly reals: number[] },
 ): Collected => {
   const fields = withObjects ? fieldsOf(columns).map(([name, at]) => [`${JSON.stringify(name)}:`, at] as const) : []
   const nameChars = fields.reduce((sum, [name]) => sum + name.length, 0)
   const arrays: string[] = []
   const objects: string[] = []
-  for (const row of plain.iterate(...bound) as Iterable<readonly unknown[]>) {
+  for (const row of rows) {
     if (arrays.length === rowsMax) return [rowsMax + 1, null]
     const values = row.map((value, at) => {
       // The binding gives integers as bigints.

@@ -3,6 +3,7 @@ import { valuesOf } from '@dbcluster/protocol'
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
 import { Connection } from '../src/connection.js'
+import type { ReadStatement } from '../src/types.js'
 import { WrittenFile } from './support/written-file.js'
 
 const LIMITS = { rowsMax: 1_000, bytesMax: 1_000_000 }
@@ -50,6 +51,34 @@ describe('a connection to the file of a running rqlited', () => {
     expect(held()).toBe(0)
     written.replace()
     connection = new Connection(written.file, 100_000)
+  })
+
+  describe.each([
+    ['as JSON', {}],
+    ['row by row', { withTypes: true }],
+  ])('gives a read %s nothing of the one before', (_, form) => {
+    const answer = (sql: string, given: Partial<ReadStatement>): unknown => {
+      try {
+        return valuesOf(connection.read({ sql, params: [], ...form, ...given }, LIMITS)).rows
+      } catch (error) {
+        return (error as Error).message
+      }
+    }
+
+    it('not its error', () => {
+      const answers = ['secret', '$.a'].map((path) => answer(`SELECT json_extract('{"a":1}', ?)`, { params: [path] }))
+      expect(answers).toEqual(["bad JSON path: 'secret'", [[1]]])
+    })
+
+    it('not its arguments', () => {
+      const answers = [['a', 'secret'], ['b']].map((params) => answer('SELECT ?, ?', { params }))
+      expect(answers).toEqual([[['a', 'secret']], [['b', null]]])
+    })
+
+    it('not its named arguments, nor their spelling', () => {
+      const all = [{ ':a': 'secret' }, { ':b': 2 }, { a: 3 }].map((named) => answer('SELECT :a, :b', { named }))
+      expect(all).toEqual([[['secret', null]], [[null, 2]], [[3, null]]])
+    })
   })
 
   it('gives values as SQLite holds them', () => {
