@@ -17,7 +17,7 @@ export interface NodeClock {
   readonly healthNotes: NonNullable<NetworkInit['healthNotes']>
 }
 
-/** Each response to a health check carries a reading. Release 0.5.0 sends none, and ignores those that it gets. */
+/** Each response to a health check carries a reading. */
 export const openClock = ({ discovery }: NodeConfig, self: string, roster: () => Roster | undefined): NodeClock => {
   let checkAll = (): void => undefined
   const clock = new NetworkClock({

@@ -3,6 +3,7 @@ import { test } from '@jest/globals'
 import { COPIED, ENCRYPTED, expectData, FORMATS, loadFixture } from './suites/stored-data.js'
 import { expectFeatures } from './suites/stored-features.js'
 import { expectHistories } from './suites/stored-history.js'
+import { expectLives } from './suites/stored-lives.js'
 import { expectCopied, expectSleepers } from './suites/stored-sleepers.js'
 import { createStoredNetwork } from './support/stored-network.js'
 
@@ -14,6 +15,7 @@ test.each([...FORMATS])('a data directory of format $format opens whole, and tak
     if (format >= 3) await expectHistories(network.access)
     if (format >= 4) await expectFeatures(network.access)
     if (format >= 5) await expectSleepers(network)
+    if (format >= 6) await expectLives(network)
   } finally {
     await network.dispose()
   }

@@ -17,7 +17,7 @@ const RESTART = /A replica cannot reach the other replicas/g
 export const benchTraffic = async (runs: number, values: TrafficValues): Promise<string> => {
   const { databases, rates, seconds, highest, event } = trafficConfig(runs, values)
   const directory = directoryOf(values)
-  const program = event === 'upgrade' ? (await earlierRelease('bc3295a3')).node : undefined
+  const program = event === 'upgrade' ? (await earlierRelease('715a42cc')).node : undefined
   await using network = await Network.open(directory, settingsOf(values.init === true, directory), {
     places: 'default',
     program,

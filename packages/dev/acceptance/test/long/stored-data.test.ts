@@ -5,6 +5,7 @@ import { expectCopies } from '../suites/stored-copies.js'
 import { COPIED, ENCRYPTED, expectData, FORMATS, saveFixture, writeData } from '../suites/stored-data.js'
 import { expectFeatures, writeFeatures } from '../suites/stored-features.js'
 import { expectHistories, writeHistories } from '../suites/stored-history.js'
+import { expectLives, writeLives } from '../suites/stored-lives.js'
 import { expectSleepers, writeCopied, writeSleepers } from '../suites/stored-sleepers.js'
 import { createStoredNetwork } from '../support/stored-network.js'
 
@@ -25,6 +26,7 @@ test.each(writesFixtures ? [...FORMATS] : inTurn(FORMATS, FORMATS.length - 1))(
       if (contents >= 3) await writeHistories(network, { hasPacks: format >= 4 })
       if (contents >= 4) await writeFeatures(network.access)
       if (contents >= 5) await writeSleepers(network)
+      if (contents >= 6) await writeLives(network)
       await network.kill()
       if (writesFixtures) saveFixture(network, format)
       const http = await network.start()
@@ -32,6 +34,7 @@ test.each(writesFixtures ? [...FORMATS] : inTurn(FORMATS, FORMATS.length - 1))(
       if (contents >= 3) await expectHistories(network.access)
       if (contents >= 4) await expectFeatures(network.access)
       if (contents >= 5) await expectSleepers(network)
+      if (contents >= 6) await expectLives(network)
       if (!writesFixtures) await expectCopies(network, http)
     } finally {
       await network.dispose()

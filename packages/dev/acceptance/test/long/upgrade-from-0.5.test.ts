@@ -1,8 +1,4 @@
 import { earlierRelease } from '@dbcluster/testkit'
-import { testRollingUpgrade } from '../suites/rolling-upgrade.js'
+import { testStoppedUpgrade } from '../suites/stopped-upgrade.js'
 
-testRollingUpgrade({
-  old: await earlierRelease('bc3295a3'),
-  level: 5,
-  tooNew: { op: 'previewErasure', database: 'busy' },
-})
+testStoppedUpgrade({ old: await earlierRelease('bc3295a3'), level: 5 })

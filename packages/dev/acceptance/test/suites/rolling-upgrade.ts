@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import { type Client, createClient } from '@dbcluster/client'
-import { errorTraits, LEVEL, type Operation } from '@dbcluster/protocol'
+import { errorTraits, LEVEL } from '@dbcluster/protocol'
 import {
   appProgram,
   type EarlierRelease,
@@ -35,12 +35,10 @@ type Way = [name: string, client: () => Client]
 export interface Upgrade {
   readonly old: EarlierRelease
   readonly level: number
-  /** Needs the next level. */
-  readonly tooNew: Operation
 }
 
 /** Registers the tests. */
-export const testRollingUpgrade = ({ old, level, tooNew }: Upgrade): void => {
+export const testRollingUpgrade = ({ old, level }: Upgrade): void => {
   const NEW = appProgram('node')
   const store = mkdtempSync(join(tmpdir(), 'dbcluster-backups-'))
 
@@ -113,7 +111,6 @@ export const testRollingUpgrade = ({ old, level, tooNew }: Upgrade): void => {
   test(`with two of three nodes upgraded, the network stays at level ${level}`, async () => {
     for (const node of [0, 1]) await restart(node, NEW)
     expect(await levels()).toEqual([level, level, level])
-    await expect(cluster.ask(0, tooNew)).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' })
   })
 
   test.each<Way>([
@@ -141,13 +138,13 @@ export const testRollingUpgrade = ({ old, level, tooNew }: Upgrade): void => {
     ['old-node', () => clientAt(2)],
     ['old-gateway', () => cluster.httpClient()],
     ['libp2p', () => cluster.client()],
-  ])('a query over many works in the mixed network, and the feed asks for the upgrade: %s', async (_, client) => {
+  ])('a query over many and the feed work in the mixed network: %s', async (_, client) => {
     const { databases } = client()
     expect(await all(databases.query(BOTH, 'SELECT count(*) > 0 FROM rows'))).toMatchObject([
       { database: 'busy', values: [[1]] },
       { database: 'sleeper', values: [[0]] },
     ])
-    await expect(all(databases.changes(BOTH))).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' })
+    expect(await all(databases.changes(BOTH))).toMatchObject([{ change: 'created' }, { change: 'created' }])
   })
 
   test('today’s command works at the old node', () => useCommand(appProgram('cli'), 2))

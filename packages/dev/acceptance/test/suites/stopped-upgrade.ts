@@ -15,7 +15,7 @@ import { manage, rowsOf, type Upgrade } from './rolling-upgrade.js'
 
 const NODES = [0, 1, 2]
 const DATABASES = ['asleep', 'awake']
-const THE_WAY = /one at a time to each release up to 0\.5\.0 first, or stop all nodes/
+const THE_WAY = /one at a time to each release up to 0\.6\.0 first, or stop all nodes/
 /** What each start of a node writes, and the cached hash of its rqlited. */
 const OF_A_START = /^(metadata\/|node\.json|node\.lock|audit\.log|rqlited-hash\.json)/
 
@@ -27,7 +27,7 @@ const filesOf = (dataDir: string): readonly string[] =>
   })
 
 /** Registers the tests. */
-export const testStoppedUpgrade = ({ old, level }: Omit<Upgrade, 'tooNew'>): void => {
+export const testStoppedUpgrade = ({ old, level }: Upgrade): void => {
   const NEW = appProgram('node')
   const scratch = mkdtempSync(join(tmpdir(), 'dbcluster-upgrade-'))
   const store = mkdtempSync(join(scratch, 'store-'))
@@ -135,7 +135,7 @@ export const testStoppedUpgrade = ({ old, level }: Omit<Upgrade, 'tooNew'>): voi
     filesBefore = filesOf(node(2).dataDir)
     await node(2).start(NEW)
     await cluster.settled()
-    const reason = new RegExp(`has level ${level}, and this release needs level 5; .+ is too old, .+ is too old`)
+    const reason = new RegExp(`has level ${level}, and this release needs level 6; .+ is too old, .+ is too old`)
     await eventually('its log names the way', () => THE_WAY.test(node(2).output))
     await expect(
       cluster.ask(2, { op: 'query', database: 'asleep', statement: { sql: 'SELECT 1' } }),
@@ -224,7 +224,7 @@ export const testStoppedUpgrade = ({ old, level }: Omit<Upgrade, 'tooNew'>): voi
     expect(complaints()).toEqual([])
   })
 
-  if (level === 4)
+  if (level >= 4)
     test('a narrow token stays narrow at the gateway of the release', async () => {
       const { token } = await cluster.client().tokens.create('awake', { rowsOnly: true })
       await using client = createClient({ url: cluster.gateway.url, token })

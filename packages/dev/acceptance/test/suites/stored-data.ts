@@ -8,15 +8,17 @@ import { expect } from '@jest/globals'
 import { keyOf, type StoredNetwork } from '../support/stored-network.js'
 import { FEATURES } from './stored-features.js'
 import { HISTORIES } from './stored-history.js'
+import { LIVES } from './stored-lives.js'
 import { SLEEPERS } from './stored-sleepers.js'
 
-/** Each format of a data directory, and the release that writes it. Imports came with format 2, the history with 3, packs with 4, and creation by files with 5. */
+/** Each format of a data directory, and the release that writes it. Imports came with format 2, the history with 3, packs with 4, creation by files with 5, and checksums with 6. */
 export const FORMATS = [
   { format: 1, commit: '01cdc4c' },
   { format: 2, commit: 'f5d3292' },
   { format: 3, commit: 'ef6d3d2d' },
   { format: 4, commit: '7a77591d' },
   { format: 5, commit: 'bc3295a3' },
+  { format: 6, commit: '715a42cc' },
 ] as const
 
 /** The fixture with an encrypted store. It has only histories. */
@@ -81,6 +83,7 @@ export const expectData = async (http: HttpHelper, format: number): Promise<void
     ...(format >= 3 ? HISTORIES : []),
     ...(format >= 4 ? [FEATURES] : []),
     ...(format >= 5 ? SLEEPERS : []),
+    ...(format >= 6 ? LIVES : []),
   ]
   expect(await ok(http.get('list'))).toEqual({ databases: [...databases, ...others].sort() })
   if (format >= 3) expect(await ok(http.get('settings?database=asleep'))).toMatchObject(SETTINGS)
