@@ -8,6 +8,7 @@ import { describeManyCreations } from '../suites/creation.js'
 import { describeHttps } from '../suites/https.js'
 import { describeKeySets } from '../suites/key-sets.js'
 import { describeNarrowTokens } from '../suites/narrow-tokens.js'
+import { describeSharedTexts } from '../suites/shared-texts.js'
 import { describeValuesModel } from '../suites/values-model.js'
 import { type KeySetIssuer, startKeySetIssuer } from '../support/key-set-issuer.js'
 
@@ -42,5 +43,6 @@ describeKeySets(the, () => issuers)
 describeHttps(the)
 describeManyCreations(the)
 describeNarrowTokens(the)
+describeSharedTexts(the)
 // In CI, `../steady.test.ts` plays this model.
 if (PLAYS_ALL) describeValuesModel(the, { rounds: REPEAT, seedsPerRound: 20 })

@@ -130,9 +130,9 @@ const build = async (init: TestClusterInit, { directory, onStop, stop }: Surroun
     keys: Object.fromEntries(created.map(([name, { key }]) => [name, key])),
     networkKey,
     http: createHttpHelper(() => theGateway().url, own.key),
-    client: (node) => {
+    client: (node, apiKey = own.key) => {
       const bootstrapPeers = node === undefined ? peers : (nodes[node]?.multiaddrs ?? [])
-      return keep(createClient({ bootstrapPeers, networkKey, apiKey: own.key }))
+      return keep(createClient({ bootstrapPeers, networkKey, apiKey }))
     },
     httpClient: () => keep(createClient({ url: theGateway().url, apiKey: own.key })),
     ask: (node, operation, options) => line.ask(nodes[node]?.peerId ?? '', operation, options),

@@ -45,8 +45,8 @@ export interface TestCluster extends AsyncDisposable {
   /** Text of the network's swarm-key file. */
   readonly networkKey: string
   readonly http: HttpHelper
-  /** A client over libp2p that begins with this node, or with all; closed by `stop()`. */
-  client(node?: number): Client
+  /** A client over libp2p that begins with this node, or with all; closed by `stop()`. @param credential @default {@link key} */
+  client(node?: number, credential?: string): Client
   /** A client over HTTP; closed by `stop()`. */
   httpClient(): Client
   /** Asks this node and no other, once. @throws DbClusterError */

@@ -30,8 +30,12 @@ const WRITE = 'UPDATE other SET n = n + 1'
 export const OTHER_TABLE = 'CREATE TABLE other AS SELECT 0 AS n'
 
 /** Connects to a node by its index, or to the gateway. */
-export const openEntry = async (cluster: TestCluster, database: string, node?: number): Promise<Entry> => {
-  const { key } = cluster
+export const openEntry = async (
+  cluster: TestCluster,
+  database: string,
+  node?: number,
+  key = cluster.key,
+): Promise<Entry> => {
   const url = node === undefined ? cluster.gateway.url : (cluster.nodes[node]?.url ?? '')
   const sdk = createClient({ url, apiKey: key })
   const http = createHttpClient({ url: `${url}/db/${database}/`, authToken: key, intMode: 'bigint' })
@@ -43,7 +47,7 @@ export const openEntry = async (cluster: TestCluster, database: string, node?: n
   const apis = [
     ...httpApis(url, key, database),
     ...(await sdkApis('SDK over HTTP', sdk, database)),
-    ...(await sdkApis('SDK over libp2p', cluster.client(node), database)),
+    ...(await sdkApis('SDK over libp2p', cluster.client(node, key), database)),
     ...libsqlApis('libSQL over HTTP', http),
     ...libsqlApis('libSQL over WebSocket', ws),
   ]
