@@ -43,7 +43,7 @@ const TEXTS: readonly Text[] = [
     'SELECT ?, body FROM words WHERE words MATCH ? ORDER BY rowid',
     (mark, fails) => [mark, fails ? `${mark}:red` : 'red'],
   ],
-  ['read', "SELECT id FROM docs WHERE doc LIKE '%' ESCAPE ?", (mark, fails) => [fails ? mark : '!']],
+  ['read', 'SELECT ?, ntile(?) OVER (ORDER BY id) FROM docs', (mark, fails) => [mark, fails ? 0 : 2]],
   ['read', 'SELECT ?, abs(?)', (mark, fails) => [mark, fails ? -(2n ** 63n) : -1]],
   [
     'returning',
@@ -86,7 +86,7 @@ export const describeSharedTexts = (of: () => TestCluster): void =>
       const args = argsOf(mark, fails)
       const typed = Object.values(args).map((value) => (typeof value === 'number' ? BigInt(value) : value))
       const alone = plain.run({ sql, args: typed })
-      expect(isFailure(alone)).toBe(fails)
+      expect([sql, isFailure(alone)]).toEqual([sql, fails])
       const answer = await api.run({ kind, sql, args }).then(writeJson, (error: unknown) => String(error))
       const narrow = (value: SqlValue): SqlValue => (typeof value === 'bigint' ? normalizeInteger(value) : value)
       const isRight = isFailure(alone)
