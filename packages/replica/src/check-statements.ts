@@ -42,6 +42,8 @@ export interface CheckedStatement extends Timed {
   readonly temporary?: TemporaryChange | undefined
   /** Whether the statement always sets last_insert_rowid() when it succeeds. @default false */
   readonly setsRowid?: boolean
+  /** Whether a trigger of the statement may see the last_insert_rowid() from before the statement. @default false */
+  readonly showsRowid?: boolean
   /** A guard query that runs first, in the same transaction. The guard fails if the statement must not run. */
   readonly check?: string | undefined
   /** Statements that run first, in the same entry of the log. They fill the pool of random values, or count the rows that a DROP TABLE may change. */

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/g
 import { testAlterColumn } from './suites/alter-column.js'
 import { describeLostChildren } from './suites/lost-children.js'
 import { describeTriggerRandom } from './suites/trigger-random.js'
+import { describeTriggerRowid } from './suites/trigger-rowid.js'
 
 let rqlited: TestReplica
 let world: World
@@ -175,6 +176,13 @@ test('changes() in a transaction without foreign keys counts the rows of the wri
 })
 
 describeLostChildren(() => world)
+
+describeTriggerRowid(() => ({
+  world,
+  setViews: (value) => {
+    hasViews = value
+  },
+}))
 
 describeTriggerRandom(() => ({
   world,

@@ -3,6 +3,7 @@
 export { chained } from './chained.js'
 export { clientDefinition, type Unloadable } from './client-definition.js'
 export { checkLosses, followLosses, type Loss, mayBeMended } from './determinism/dropped-references.js'
+export { showsEarlierRowid } from './determinism/earlier-rowid.js'
 export {
   CREATE_POOL,
   EMPTY_POOL,

@@ -37,9 +37,10 @@ const countsOfTried = (changed: number): RqliteStatement => ({
  */
 export const AS_QUERY = 'SELECT 1;'
 
-/** Whether the SQL calls `changes()` or `last_insert_rowid()`. A helper statement placed before such SQL could alter what those calls return. */
-export const readsLastCounts = (sql: string): boolean =>
-  firstCallOf(sql, ['last_insert_rowid', 'changes'], { withoutArguments: true }) !== undefined
+/** Whether a statement or its triggers read `changes()` or `last_insert_rowid()`. A helper statement placed before it could alter those values. */
+export const readsLastCounts = ({ plan, showsRowid }: CheckedStatement): boolean =>
+  showsRowid === true ||
+  firstCallOf(plan.sql, ['last_insert_rowid', 'changes'], { withoutArguments: true }) !== undefined
 
 /** A statement that is ready to be sent to rqlite, with the functions that decode its result. */
 export interface PlannedStatement extends CheckedStatement {
@@ -107,13 +108,14 @@ export const writeUnits = (
     versionCheck !== undefined ||
     planned.some(({ plan, assert }) => plan.returning || (isRead(plan) && assert !== true))
   const note = planned.some(({ key }) => key !== undefined) ? countNoter(planned) : undefined
-  const needsTable =
-    returnsRows || note !== undefined || planned.some((one) => mayKeepOldId(one) || one.check !== undefined)
+  const startsAtZero = note !== undefined || planned.some(({ showsRowid }) => showsRowid)
+  const needsTable = returnsRows || startsAtZero || planned.some((one) => mayKeepOldId(one) || one.check !== undefined)
   const statements: RqliteStatement[] = versionCheck === undefined ? [] : [versionCheck]
   // Create the temporary table that the helper statements use. This also prevents rqlite from treating the whole request as a read.
   if (needsTable) statements.push(TEMPORARY)
-  // Reset the last rowid to 0, its value after a restart. All replicas then store the same rowid with the idempotency key.
-  if (note !== undefined) statements.push(...CLEAR_NOTES, FORGET_ID)
+  if (note !== undefined) statements.push(...CLEAR_NOTES)
+  // Reset the last rowid to 0, its value after a restart. No idempotency key or trigger then stores the rowid of an earlier request.
+  if (startsAtZero) statements.push(FORGET_ID)
   if (failures !== undefined) statements.push(failures.start)
   const push = (statement: RqliteStatement): number => statements.push(statement) - 1
   let clock = ''
@@ -195,20 +197,24 @@ const oneText = (check: string | undefined, sql: string, after: readonly string[
 
 /** Returns a function that says whether to reset SQLite's last rowid before a statement. Without a reset, an insert could report an old rowid. */
 const forgetsId = (planned: readonly PlannedStatement[]): ((index: number) => boolean) => {
-  const first = planned.findIndex(
-    ({ plan, setsRowid }) => setsRowid === true || (plan.isInsert && !readsLastCounts(plan.sql)),
-  )
-  const lastUse =
+  const lastShown = planned.findLastIndex(({ showsRowid }) => showsRowid)
+  // A request with such a trigger begins with a reset, so its first insert needs none.
+  const first =
+    lastShown < 0
+      ? planned.findIndex((one) => one.setsRowid === true || (one.plan.isInsert && !readsLastCounts(one)))
+      : -1
+  const lastCall =
     planned.length > 2
       ? planned.findLastIndex(({ plan }) => firstCallOf(plan.sql, ['last_insert_rowid']) !== undefined)
       : -1
+  const lastUse = Math.max(lastShown, lastCall)
   // Do not reset after the first insert while a call of `last_insert_rowid()` is still to come: that call could then return 0.
   return (index) => mayKeepOldId(planned[index] as PlannedStatement) && (index <= first || index > lastUse)
 }
 
 /** Whether the statement is an insert that could wrongly report the rowid of an earlier insert. */
-export const mayKeepOldId = ({ plan, setsRowid }: CheckedStatement): boolean =>
-  plan.isInsert && setsRowid !== true && !readsLastCounts(plan.sql)
+export const mayKeepOldId = (statement: CheckedStatement): boolean =>
+  statement.plan.isInsert && statement.setsRowid !== true && !readsLastCounts(statement)
 
 const untilFailed = (
   units: readonly Unit[],

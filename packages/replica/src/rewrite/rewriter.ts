@@ -34,6 +34,7 @@ import {
   mayBeMended,
   poolNeedOf,
   preparedStatement,
+  showsEarlierRowid,
   UUID_FUNCTIONS,
   usesPool,
 } from '@dbcluster/sql/internal'
@@ -202,6 +203,7 @@ export class Rewriter {
       const plan = shown(made.plan)
       if (transaction) past = pastAfter(past, plan, schema)
       const setsRowid = surelyInserts(plan, schema)
+      const showsRowid = showsEarlierRowid(plan, withTriggers ?? schema)
       const creates = plan.kind === 'ddl' && plan.verb.startsWith('CREATE')
       const loses = foreignKeys ? checkReferences(plan, schema) : undefined
       const isJudgedLater = loses !== undefined && transaction && this.#mayMend(index, schema)
@@ -235,6 +237,7 @@ export class Rewriter {
         onCopy: altered?.onCopy,
         args,
         setsRowid,
+        showsRowid,
         check,
         before: followed === undefined ? pool : [...followed.before, ...(pool ?? [])],
         fillsPool: pool !== undefined,

@@ -41,7 +41,7 @@ export class TransactionView {
 
   /** Runs rewritten statements, up to the first failure. Their writes are discarded unless the caller then calls {@link accept}. */
   async run(execution: Execution, statements: readonly CheckedStatement[]): Promise<Viewed | undefined> {
-    if (this.#hasUndone && statements.some(({ plan }) => readsLastCounts(plan.sql))) this.reset()
+    if (this.#hasUndone && statements.some(readsLastCounts)) this.reset()
     const result = await this.#run(execution, { steps: statements.map((one) => stepOf(one, true)), timed: statements })
     if (result === undefined) return undefined
     const outcomes = result.outcomes.map((outcome, at) => {

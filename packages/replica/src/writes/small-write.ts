@@ -1,4 +1,5 @@
 import { isRead, returnsOwnRows } from '@dbcluster/sql'
+import { showsEarlierRowid } from '@dbcluster/sql/internal'
 import type { CheckedStatement } from '../check-statements.js'
 import { GUARD } from '../entries/exact-rows.js'
 import { readsLastCounts } from '../entries/write-units.js'
@@ -32,6 +33,7 @@ export const asSmallWrite = async (
   { statements, atomicity, foreignKeys, version }: Program,
 ): Promise<SmallWrite | undefined> => {
   if (!foreignKeys || statements.length > STATEMENTS_MAX || !statements.every(mayShare)) return undefined
+  if (statements.some(({ plan }) => showsEarlierRowid(plan, schema.known))) return undefined
   // In a transaction, an assertion that fails on some replicas only would undo the group there. A batch's are not deterministic.
   if (atomicity === 'batch' && statements.some(({ assert }) => assert === true)) return undefined
   // The caller of an open transaction has had its rows already.
@@ -50,10 +52,10 @@ export const asSmallWrite = async (
 
 const WITHOUT_ROWS: SmallWrite = { descriptions: [], guards: [] }
 
-const mayShare = ({ plan, refusal }: CheckedStatement): boolean =>
-  (plan.kind === 'write' || (plan.kind === 'read' && !plan.explain)) &&
-  refusal === undefined &&
-  !readsLastCounts(plan.sql)
+const mayShare = (one: CheckedStatement): boolean =>
+  (one.plan.kind === 'write' || (one.plan.kind === 'read' && !one.plan.explain)) &&
+  one.refusal === undefined &&
+  !readsLastCounts(one)
 
 /** Such a result is about as small as its statement. */
 const hasOwnRows = ({ plan }: CheckedStatement, description: Description | undefined): boolean =>

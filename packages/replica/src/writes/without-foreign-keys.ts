@@ -73,9 +73,9 @@ export const runWithoutForeignKeys = async (
   // The SQL string must begin with a write, because rqlite runs only the last statement of a string that begins with a read.
   let text = `DELETE FROM ${NOTES};${execution.database.seal.guard};${BEGIN_WRITE.sql};${check}`
   const keys = storeKeys(statements)
-  // Reset `last_insert_rowid()`. Its value is stored with the idempotency key, and must be the same on all replicas.
+  // Reset `last_insert_rowid()`. An idempotency key or a trigger may store its value, which must be the same on all replicas.
   // Without the reset, a restarted replica would have 0, and the others would have the value from an earlier request.
-  if (keys.length > 0) text += `;${TEMPORARY.sql};${FORGET_ID.sql}`
+  text += `;${TEMPORARY.sql};${FORGET_ID.sql}`
   const note = countNoter(statements)
   const positions = statements.map((statement, at): StatementPosition => {
     const { plan, args, changed, before = [], after = [], ceilingBytes } = statement

@@ -56,13 +56,17 @@ const withGuardedRowids = (sql: string, schema: KnownSchema): string => {
   return guardRowids({ tree, schema, isSafe })
 }
 
-/** Whether a statement of the trigger's body before this token surely sets what the function returns. */
+/** Whether a statement of the trigger's body before this token sets what the function returns. `earlier-rowid.ts` has the exceptions. */
 const followsWrite = (tree: Tree, token: number, name: string): boolean =>
-  childrenOf(tree.root, 'insert', 'update', 'delete').some((statement) => {
-    if (statement.end > token) return false
+  (name === 'changes' ? childrenOf(tree.root, 'insert', 'update', 'delete') : plainInsertsOf(tree)).some(
+    ({ end }) => end <= token,
+  )
+
+/** The statements `INSERT INTO … VALUES` of a trigger that have no clause for conflicts. */
+export const plainInsertsOf = (tree: Tree): readonly Node[] =>
+  childrenOf(tree.root, 'insert').filter((statement) => {
     const shape = insertShapeOf(tree, statement)
-    const isPlainInsert = shape?.kind === 'values' && !shape.isUpsert && tree.keyword(statement.from + 1) === 'INTO'
-    return name === 'changes' || isPlainInsert
+    return shape?.kind === 'values' && !shape.isUpsert && tree.keyword(statement.from + 1) === 'INTO'
   })
 
 /** Replicas cannot evaluate defaults that differ by time. Within a trigger they can: there they read the clock. */

@@ -1,14 +1,15 @@
 import type { DbClusterError } from '@dbcluster/protocol'
 import { isRead, setClock, withLiterals } from '@dbcluster/sql'
 import type { CheckedStatement } from '../../check-statements.js'
+import { FORGET_ID, TEMPORARY } from '../../entries/counts.js'
 import type { Execution } from '../../execution.js'
 import { readForWrite } from '../../lookups/read-for-write.js'
 import { withForeignKeysOff } from '../../writes/without-foreign-keys.js'
 
 const SCHEMA_SAYS_ROLLBACK = { sql: "SELECT 1 FROM sqlite_schema WHERE sql LIKE '%rollback%' LIMIT 1", params: [] }
 
-/** A harmless write to put at the start of a SQL string. If the string began with a read, rqlite would run only the last statement. */
-const AS_WRITE = 'CREATE TEMP TABLE IF NOT EXISTS _dbcluster_insert(id INTEGER PRIMARY KEY)'
+/** Resets the last rowid, which a trigger may see. If the string began with a read, rqlite would run only the last statement. */
+const START = `${TEMPORARY.sql};${FORGET_ID.sql}`
 
 /**
  * Whether the failure of the last statement rolls back the whole transaction, as with `OR ROLLBACK`, `ON CONFLICT ROLLBACK` or `RAISE(ROLLBACK)`.
@@ -33,7 +34,7 @@ export const rollsBack = async (
     ({ plan, args, moment, before = [], after = [] }) =>
       `${setClock(moment?.().nowMs ?? execution.database.time.nowMs())};${[...before, withLiterals(plan, args), ...after].join('\n;')}\n`,
   )
-  const text = `${AS_WRITE};BEGIN IMMEDIATE;${texts.join(';')}`
+  const text = `${START};BEGIN IMMEDIATE;${texts.join(';')}`
   const { database, deadline, suspendsForeignKeys } = execution
   const sent = [{ sql: text }, { sql: 'ROLLBACK' }]
   const [, rollback] = await (suspendsForeignKeys === true
