@@ -7,24 +7,52 @@ import { suggestField } from './suggest-field.js'
 const PROBLEMS_MAX = 10
 const SHOWN_MAX_CHARS = 60
 
-/** The meta-schema is off, because Ajv would compile it again at the first request of each route. */
-const AJV_OPTIONS = { allErrors: true, strict: false, verbose: true, meta: false, validateSchema: false }
+/** A larger input gets only its first problem. Ajv has no limit on the errors that it collects, and each value can cause several. */
+const EXPLAINED_VALUES_MAX = 200
 
-/** Validates input against a schema, and reports all problems at once. @throws DbClusterError `INVALID_REQUEST` */
+/** The meta-schema is off, because Ajv would compile it again at the first request of each route. */
+const AJV_OPTIONS = { strict: false, verbose: true, meta: false, validateSchema: false }
+
+/** Validates input against a schema. For a small input, it reports all problems at once. @throws DbClusterError `INVALID_REQUEST` */
 export type InputChecker<S extends TObject> = (input: unknown) => Static<S>
 
 /** Creates a checker that compiles its schema on first use. */
 export const createInputChecker = <S extends TObject>(schema: S): InputChecker<S> => {
   let validate: ValidateFunction | undefined
+  let explain: ValidateFunction | undefined
   const fields = Object.keys(schema.properties)
   return (input) => {
     validate ??= new Ajv2020(AJV_OPTIONS).compile(schema)
     if (validate(input)) return input as Static<S>
-    const problems = relevantErrors(validate.errors ?? []).map(describe)
+    let errors = takeErrors(validate)
+    if (isSmall(input)) {
+      explain ??= new Ajv2020({ allErrors: true, ...AJV_OPTIONS }).compile(schema)
+      explain(input)
+      errors = takeErrors(explain)
+    }
+    const problems = relevantErrors(errors).map(describe)
     throw new DbClusterError('INVALID_REQUEST', [...new Set(problems)].slice(0, PROBLEMS_MAX).join('; '), {
       hint: fields.length === 0 ? 'this endpoint takes no fields' : `the fields are ${fields.join(', ')}`,
     })
   }
+}
+
+/** The errors refer to the input, so a validator that kept them would keep the request in memory. */
+const takeErrors = (validate: ValidateFunction): readonly ErrorObject[] => {
+  const errors = validate.errors ?? []
+  validate.errors = null
+  return errors
+}
+
+const isSmall = (input: unknown): boolean => {
+  const values = [input]
+  for (const value of values) {
+    if (typeof value !== 'object' || value === null) continue
+    const inner: readonly unknown[] = Array.isArray(value) ? value : Object.values(value)
+    if (values.length + inner.length > EXPLAINED_VALUES_MAX) return false
+    values.push(...inner)
+  }
+  return true
 }
 
 /**
@@ -32,19 +60,10 @@ export const createInputChecker = <S extends TObject>(schema: S): InputChecker<S
  * for the whole union.
  */
 const relevantErrors = (errors: readonly ErrorObject[]): readonly ErrorObject[] => {
-  const unions = errors.filter((error) => error.keyword === 'anyOf')
-  const mismatched = (union: ErrorObject, branch: string): boolean =>
-    errors.some((error) => error.schemaPath === `${union.schemaPath}/${branch}/type`)
-  return errors.filter((error) => {
-    const union = unions.find(
-      (candidate) => candidate !== error && error.schemaPath.startsWith(`${candidate.schemaPath}/`),
-    )
-    if (union !== undefined) {
-      const [branch = ''] = error.schemaPath.slice(union.schemaPath.length + 1).split('/')
-      return !mismatched(union, branch)
-    }
-    if (error.keyword !== 'anyOf') return true
-    return (error.schema as readonly unknown[]).every((_, branch) => mismatched(error, String(branch)))
+  const failed = new Set(errors.map(({ instancePath, schemaPath }) => instancePath + schemaPath))
+  return errors.filter(({ keyword, schema, instancePath, schemaPath }) => {
+    if (keyword !== 'anyOf') return !/\/anyOf\/\d+\/type$/.test(schemaPath)
+    return (schema as readonly unknown[]).every((_, at) => failed.has(`${instancePath}${schemaPath}/${at}/type`))
   })
 }
 
