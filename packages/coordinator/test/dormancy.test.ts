@@ -106,6 +106,19 @@ test('a new node lets itself be admitted only when it has learnt the level', () 
   expect(core.admitted).toBe(true)
 })
 
+test('an emptied node calls a member too old only if that member announces no level for long', () => {
+  const cluster = LocalCluster.of(NODES)
+  cluster.drop('NodeC')
+  cluster.hold = ({ to }) => to === 'NodeD'
+  const { core } = cluster.add('NodeD', { ...EMPTY_MEMORY, level: undefined })
+  cluster.deliver({ from: 'NodeA', to: 'NodeD', message: { type: 'NODE_ROSTER', roster: rosterOf(NODES) } })
+  cluster.pass(6_000)
+  expect([core.roster?.members.length, core.parts.levels.upgradeWait]).toEqual([3, undefined])
+  cluster.pass(20_000)
+  expect(core.parts.levels.upgradeWait?.reason).toContain('NodeA is too old')
+  expect(cluster.node('NodeD').all('log').at(-1)?.message).toMatch(/until its network is upgraded/)
+})
+
 test.each(['1.0.0', '1.0.0+3'])('the nodes of a program that describes them as %s serve', (version) => {
   const cluster = new LocalCluster()
   cluster.version = version

@@ -2,6 +2,17 @@ import { describe, expect, test } from '@jest/globals'
 import { lose, NAME, recover, recoveriesOf, restart, start, written } from './support/recovered.js'
 import { recordAt } from './support/repaired.js'
 
+test('a database without a leader gets no advice to recover it while its nodes are up', () => {
+  const { cluster, raft } = start()
+  raft.leader = ''
+  cluster.pass(20_000)
+  const advice = cluster
+    .node('NodeA')
+    .all('log')
+    .flatMap(({ fields }) => fields.advice ?? [])
+  expect(advice).toEqual([expect.stringMatching(/^wait/)])
+})
+
 describe('a database that lost its majority', () => {
   test('is left alone, and said to be unavailable with what an operator can do', () => {
     const { cluster, raft } = start()

@@ -164,7 +164,14 @@ const noteLeader = (pass: ReconcileContext, view: RaftSeen): void => {
   onLeaderless(pass, view.voters, leaderlessSinceMs)
   if (isUnavailable || nowMs - leaderlessSinceMs < UNAVAILABLE_MS) return
   pass.watch({ isUnavailable: true })
-  const missing = view.voters.map(({ id }) => peerOfRaftId(id)).filter((peerId) => !context.isLive(peerId))
+  const nodes = view.voters.map(({ id }) => peerOfRaftId(id))
+  const missing = nodes.filter((peerId) => !context.isLive(peerId))
+  const usable = nodes.filter((peerId) => context.isLive(peerId) && pass.stateOf(peerId)?.status !== 'lost')
+  // A recovery can lose writes, and busy nodes need none.
+  if (usable.length > view.voters.length / 2)
+    return pass.log('warn', 'Database has no leader, although a majority of its nodes is up', {
+      advice: 'wait: its replicas may still be starting. If this lasts, read the logs of its other nodes',
+    })
   pass.log('error', 'Database is unavailable: a majority of its replicas cannot be reached', {
     missing_nodes: missing.map((peerId) => context.labelOf(peerId)),
     advice: `bring one of those nodes back; if their data is lost for good, see "dbcluster db recover ${pass.saved.name}"`,

@@ -18,6 +18,9 @@ const UNCONDITIONAL: ReadonlySet<NodeMessageType> = new Set(['METADATA_UPDATE', 
 /** A node that asks to join and announces nothing for this long runs release 0.1.0, which has no record before its admission. */
 const ANNOUNCE_WITHIN_MS = 3_000
 
+/** A member that is up and announces nothing for this long runs release 0.1.0. Later releases announce their level within seconds. */
+const SILENT_MAX_MS = 15_000
+
 /** After the removal of a member, the level does not rise for this long. The member may only have a new store, and be admitted again. */
 const READMISSION_MS = 30_000
 
@@ -45,6 +48,8 @@ export class Levels extends Part {
   readonly #unannouncedSinceMs = new Map<string, number>()
   /** Connected peers that have sent a message of nodes. Applications and gateways send none. */
   readonly #nodes = new Set<string>()
+  /** Since when a peer has been connected, while this node is new and knows no level. */
+  readonly #connectedSinceMs = new Map<string, number>()
   readonly #serve: () => void
   #riseNotBeforeMs = 0
 
@@ -59,10 +64,10 @@ export class Levels extends Part {
     return readVersion(this.context.info?.version ?? '').level
   }
 
-  /** Why this node is dormant, and what its operator can do. Undefined if it is not dormant, or knows no network. */
+  /** Why this node is dormant, and what its operator can do. Undefined if it is not dormant, or has yet to learn the level of its network. */
   get upgradeWait(): NetworkStatus['waiting'] {
     const { isDormant, roster, level } = this.context
-    if (!isDormant || roster === undefined) return undefined
+    if (!isDormant || roster === undefined || this.#awaitsLevel) return undefined
     const reason = `the network has level ${level}, and this release needs level ${OLDEST_LEVEL}`
     const behind = this.#behind(OLDEST_LEVEL)
     if (behind.length === 0) return { reason, advice: `wait: the level rises within ${READMISSION_MS / 1_000} s` }
@@ -72,6 +77,16 @@ export class Levels extends Part {
       .map((id) => `${this.context.labelOf(id)} ${isUp(id) ? 'is too old' : 'is down'}`)
     if (behind.length > NAMED_MAX) nodes.push(`and ${behind.length - NAMED_MAX} more`)
     return { reason: `${reason}; ${nodes.join(', ')}`, advice: behind.some(isUp) ? UPGRADE_ADVICE : START_ADVICE }
+  }
+
+  /** Whether this node is new, and no member has shown that it is old. */
+  get #awaitsLevel(): boolean {
+    const { admitted, level, members, announcedLevels, nowMs } = this.context
+    const isOld = (peerId: string): boolean =>
+      announcedLevels.has(peerId)
+        ? this.#levelOf(peerId) < OLDEST_LEVEL
+        : nowMs - (this.#connectedSinceMs.get(peerId) ?? nowMs) >= SILENT_MAX_MS
+    return !admitted && level === FIRST_LEVEL && !members.some(({ peerId }) => isOld(peerId))
   }
 
   /** The error of a dormant node. After this code, the SDK of every release tries another node. */
@@ -136,6 +151,7 @@ export class Levels extends Part {
     this.#nodes.delete(peerId)
     this.context.announcedLevels.delete(peerId)
     this.#unannouncedSinceMs.delete(peerId)
+    this.#connectedSinceMs.delete(peerId)
   }
 
   /** Only nodes that can serve take part in a founding. One of them may be gone for good, so the network cannot wait for its announcement. */
@@ -148,7 +164,9 @@ export class Levels extends Part {
   }
 
   tick(): void {
-    const { admitted, level } = this.context
+    const { admitted, level, connected, nowMs } = this.context
+    if (!admitted && level === FIRST_LEVEL)
+      for (const peerId of connected) this.#connectedSinceMs.set(peerId, this.#connectedSinceMs.get(peerId) ?? nowMs)
     if (!admitted || level >= this.#own || !this.context.isDue(this.#riseNotBeforeMs)) return
     this.#raise(Math.min(this.#own, ...this.#behind(this.#own).map((peerId) => this.#levelOf(peerId))))
   }

@@ -35,6 +35,7 @@ export class Membership extends Part {
   #lastAsked = ''
   /** When this node logs next that it waits. */
   #remindMs: number | undefined
+  #remindedOf: 'admission' | 'upgrade' | undefined
   /** A node that was removed replaces nobody. Otherwise two nodes of one name would remove each other in turn. */
   #wasRemoved: boolean
   /** The last other network that the log has named. */
@@ -223,9 +224,12 @@ export class Membership extends Part {
   #remind(): void {
     const { nowMs } = this.context
     this.#remindMs ??= nowMs + USUAL_ADMISSION_MS
-    if (!this.context.isDue(this.#remindMs)) return
-    this.#remindMs = nowMs + REMIND_MS
     const { upgradeWait } = this.#components.levels
+    // A new node may learn only after its first reminder that the network is too old.
+    const isNews = upgradeWait !== undefined && this.#remindedOf === 'admission'
+    if (!isNews && !this.context.isDue(this.#remindMs)) return
+    this.#remindMs = nowMs + REMIND_MS
+    this.#remindedOf = upgradeWait === undefined ? 'admission' : 'upgrade'
     if (upgradeWait !== undefined)
       return this.context.log('error', 'This node serves nothing until its network is upgraded', { ...upgradeWait })
     this.context.log('warn', 'This node waits to be admitted to the network', { ...this.wait })
