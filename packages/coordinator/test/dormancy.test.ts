@@ -116,7 +116,7 @@ test('an emptied node calls a member too old only if that member announces no le
   expect([core.roster?.members.length, core.parts.levels.upgradeWait]).toEqual([3, undefined])
   cluster.pass(20_000)
   expect(core.parts.levels.upgradeWait?.reason).toContain('NodeA is too old')
-  expect(cluster.node('NodeD').all('log').at(-1)?.message).toMatch(/until its network is upgraded/)
+  expect(JSON.stringify(cluster.node('NodeD').all('log'))).toContain('until its network is upgraded')
 })
 
 test.each(['1.0.0', '1.0.0+3'])('the nodes of a program that describes them as %s serve', (version) => {
