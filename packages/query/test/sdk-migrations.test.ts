@@ -197,6 +197,55 @@ describe('a file that drops a table', () => {
   })
 })
 
+describe('a file that rebuilds a table with a trigger', () => {
+  const TRIGGER = 'CREATE TRIGGER "Logs" AFTER INSERT ON Items BEGIN INSERT INTO log VALUES (new.a); END'
+  const FIRST = `CREATE TABLE log (a); ${TRIGGER}`
+  const REBUILD =
+    'CREATE TABLE n (a); INSERT INTO n SELECT a FROM items;\nDROP TABLE `items`; ALTER TABLE n RENAME TO items'
+  const VIEW = 'CREATE VIEW v AS SELECT a FROM items'
+  const apply = async (...files: string[]) =>
+    (await prepareMigrations(Object.fromEntries(files.map((sql, at) => [`${at + 1}.sql`, sql])))).apply(db, {
+      allowDrop: true,
+    })
+  const triggers = () => column("SELECT name FROM sqlite_schema WHERE type = 'trigger'")
+
+  test.each([
+    ['as Drizzle and Prisma do', FIRST, `PRAGMA foreign_keys=OFF; ${REBUILD}`],
+    ['by renaming it first', FIRST, 'ALTER TABLE items RENAME TO o; CREATE TABLE items (a);\nDROP TABLE o'],
+    ['from a copy', FIRST, 'CREATE TABLE o AS SELECT * FROM items;\nDROP TABLE main.items; CREATE TABLE items (a)'],
+    ['after it has made the trigger', FIRST, `DROP TRIGGER logs; ${TRIGGER}; ${REBUILD}`],
+    [
+      'which is a view',
+      `${VIEW}; CREATE TRIGGER "Logs" INSTEAD OF INSERT ON v BEGIN INSERT INTO items VALUES (new.a); END`,
+      `\nDROP VIEW IF EXISTS v; ${VIEW}`,
+    ],
+  ])('is refused: %s', async (_, first, sql) => {
+    await expect(apply(first, sql)).rejects.toMatchObject({
+      code: 'CONFLICT',
+      hint: expect.stringContaining('DROP TRIGGER'),
+      details: { migration: '2', line: 2, triggers: ['logs'] },
+    })
+    expect([await triggers(), await column('SELECT name FROM dbcluster_migrations')]).toEqual([['Logs'], ['1']])
+    await db.execute('DROP VIEW IF EXISTS v')
+  })
+
+  test.each([
+    ['creates the trigger again', `${REBUILD}; ${TRIGGER}`, ['Logs']],
+    ['drops the trigger', `DROP TRIGGER IF EXISTS main.[LOGS]; ${REBUILD}`, []],
+    ['drops the table for good', 'DROP TABLE items', []],
+    ['rebuilds another table', 'DROP TABLE log; CREATE TABLE log (a)', ['Logs']],
+  ])('runs if it %s', async (_, sql, left) => {
+    await apply(FIRST, sql)
+    expect(await triggers()).toEqual(left)
+  })
+
+  test('may leave the trigger to a later file only while the table is empty', async () => {
+    await expect(apply(FIRST, REBUILD, TRIGGER)).rejects.toMatchObject({ code: 'CONFLICT' })
+    await given('DELETE FROM items')
+    expect(await apply(FIRST, REBUILD, TRIGGER)).toMatchObject({ applied: ['2', '3'] })
+  })
+})
+
 test.each(['FORBIDDEN', 'CANCELLED'] as const)('a migration stays in doubt if its retry is %s', async (last) => {
   const codes = ['OUTCOME_UNKNOWN', last] as const
   let sent = 0

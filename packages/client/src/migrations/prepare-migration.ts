@@ -2,7 +2,7 @@ import { LIMITS } from '@dbcluster/protocol/client'
 import { decodeText } from './decode-text.js'
 import { fileError } from './file-error.js'
 import { refuseTemplates } from './refuse-templates.js'
-import { changeOf, type TableChange } from './table-changes.js'
+import { changeOf, type Definition, definitionOf, type TableChange } from './table-changes.js'
 import type { MigrationSource } from './tool-order.js'
 import { type FileStatement, upStatements } from './up-statements.js'
 
@@ -26,6 +26,7 @@ export interface PreparedMigration {
 export interface CheckedMigration extends PreparedMigration, Pick<MigrationSource, 'journalMs'> {
   /** `expectsKeys` is false between the file's own `PRAGMA foreign_keys = OFF` and `ON`. */
   readonly changes: readonly (TableChange & { readonly expectsKeys: boolean })[]
+  readonly definitions: readonly Definition[]
   /** Of the whole file, as Drizzle computes it: as given, with LF, and with CRLF. */
   readonly textHashes: readonly string[]
 }
@@ -67,7 +68,8 @@ export const prepareMigration = async (source: MigrationSource): Promise<Checked
     .map(({ sql, line }) => ({ sql, line }))
   const keys = { foreignKeys, ...(!foreignKeys && !saysOff && { keysDependOnSchema: true as const }) }
   const textHashes = await Promise.all([content, text, text.replaceAll('\n', '\r\n')].map(sha256Of))
-  return { name, file, sha256: await hashOf(all), statements, ...keys, changes, textHashes, journalMs }
+  const definitions = all.flatMap((statement) => definitionOf(statement) ?? [])
+  return { name, file, sha256: await hashOf(all), statements, ...keys, changes, definitions, textHashes, journalMs }
 }
 
 const changesOf = (statements: readonly FileStatement[]): CheckedMigration['changes'] => {

@@ -15,6 +15,15 @@ export type TableChange = { readonly table: string; readonly line: number } & (
   | { readonly kind: 'define'; readonly references: readonly Reference[] }
 )
 
+/** What a statement does to the tables, views and triggers that exist. `table` may name a view. */
+export type Definition =
+  | { readonly kind: 'define' | 'drop'; readonly table: string; readonly line: number }
+  | Extract<TableChange, { readonly kind: 'rename' }>
+  | { readonly kind: 'createTrigger'; readonly name: string; readonly table: string }
+  | { readonly kind: 'dropTrigger'; readonly name: string }
+
+/** The words before the name of a view or trigger. */
+const OTHER_HEAD = /^(?:create|drop) (?:view|trigger)(?: if(?: not)? exists)?(?= )/
 /** The words before the name of the table. */
 const HEAD =
   /^(?:drop table(?: if exists)?|create table(?: if not exists)?|alter table|delete from|(?:insert(?: or \w+)?|replace) into|update(?: or \w+)?)(?= )/
@@ -39,6 +48,24 @@ export const changeOf = ({ tokens: all, line }: FileStatement): TableChange | un
   if (verb === 'delete') return { kind: rest.includes('where') ? 'delete' : 'empty', table, line }
   if (rest[0] === 'rename' && rest[1] === 'to') return { kind: 'rename', to: nameIn(rest[2]), table, line }
   return { kind: 'define', references: referencesIn(table, rest), table, line }
+}
+
+/** Undefined for a statement that creates, renames and drops none of them. */
+export const definitionOf = (statement: FileStatement): Definition | undefined => {
+  const { tokens, line } = statement
+  const head = OTHER_HEAD.exec(folded(tokens.slice(0, 6).join(' ')))?.[0].split(' ')
+  if (head === undefined) {
+    const change = changeOf(statement)
+    if (change?.kind === 'rename') return change
+    return change?.kind === 'define' || change?.kind === 'drop'
+      ? { kind: change.kind, table: change.table, line }
+      : undefined
+  }
+  const nameAt = (at: number): string => nameIn(tokens[tokens[at + 1] === '.' ? at + 2 : at])
+  const [name, isDrop] = [nameAt(head.length), head[0] === 'drop']
+  if (head[1] === 'view') return { kind: isDrop ? 'drop' : 'define', table: name, line }
+  if (isDrop) return { kind: 'dropTrigger', name }
+  return { kind: 'createTrigger', name, table: nameAt(tokens.findIndex((token) => /^on$/i.test(token)) + 1) }
 }
 
 const withoutWith = (tokens: readonly string[]): readonly string[] => {
