@@ -33,7 +33,7 @@ const readingTools = (maxRows: number, branches?: WorkBranches): readonly Tool[]
   })
   const read = async (call: Call, operation: OperationOf<'schema' | 'query'>): Promise<Outcome> => {
     const branch = await branches?.find(call, operation.database)
-    return { branch, data: await peek(call, { ...operation, database: branch?.name ?? operation.database }) }
+    return { branch, data: await peek(call, operation) }
   }
   return [
     defineTool('list', {
@@ -59,9 +59,9 @@ const readingTools = (maxRows: number, branches?: WorkBranches): readonly Tool[]
       advice:
         'Without from, it compares a branch with its original. original_changed says whether a promotion would discard writes. With original_deleted, the name belongs to another database now: do not promote. Rows are not compared.',
       run: async (call, operation) => {
-        const branch = await branches?.find(call, operation.database)
-        const database = branch?.name ?? operation.database
-        const from = operation.from === operation.database ? await originalOf(call, database) : operation.from
+        const { database } = operation
+        const branch = await branches?.find(call, database)
+        const from = operation.from === database ? await originalOf(call, database) : operation.from
         return { branch, data: await call.ask<'diff'>({ op: 'diff', database, from }) }
       },
     }),
@@ -71,11 +71,13 @@ const readingTools = (maxRows: number, branches?: WorkBranches): readonly Tool[]
 const branchTools = (branches: WorkBranches): readonly Tool[] => [
   defineTool('transaction', {
     ...WRITE,
-    advice: `They run on a branch, which the first write makes. In all later calls, give the name of that branch as database. The original changes only when a person promotes the branch. ${SQL}`,
+    advice: `They run on a branch. Each write that names the original makes a new one, so in all later calls, give the name of your branch as database. The original changes only when a person promotes the branch. ${SQL}`,
     isHarmless: true,
     run: async (call, operation) => {
       const branch = await branches.forWrite(call, operation.database)
-      return { branch, ...(await write(call, { ...operation, database: branch.name })) }
+      // Without the name of the branch, the agent's next attempt would make another one.
+      const outcome = await write(call, { ...operation, database: branch.name }).catch((error: unknown) => ({ error }))
+      return { branch, ...outcome }
     },
   }),
   // The agent cannot choose the name: a branch may replace a database without tables, or take the name of a future customer.

@@ -25,12 +25,11 @@ interface WorkBranchesInit {
 
 /**
  * The branches of the mode `branch`. A branch is identified by its name, which works in any process with the same credential.
+ * The original's name never leads to a branch: one process may serve many conversations, and the protocol does not tell them apart.
  * Only this class chooses and signs such names. So no argument of an agent leads a write to a database that somebody else has made.
  */
 export class WorkBranches {
   readonly #init: WorkBranchesInit
-  /** By the name of its original, the branch that this process has made last. An agent may go on with that name. */
-  readonly #latest = new Map<string, string>()
   #turn: Promise<unknown> = Promise.resolve()
 
   constructor(init: WorkBranchesInit) {
@@ -38,31 +37,28 @@ export class WorkBranches {
   }
 
   /**
-   * The branch that a name stands for, if any.
-   * @throws DbClusterError `DATABASE_NOT_FOUND` if the branch or its original has ended. For the name of the original, it does so once
+   * The branch with this name. Undefined for any other database.
+   * @throws DbClusterError `DATABASE_NOT_FOUND` if the branch or its original has ended
    */
-  async find(call: Call, database: string): Promise<WorkBranch | undefined> {
-    const name = this.#isOwn(database) ? database : this.#latest.get(database)
-    if (name === undefined) return undefined
+  async find(call: Call, name: string): Promise<WorkBranch | undefined> {
+    if (!this.#isOwn(name)) return undefined
     const original = await this.#originalOf(call, name)
     if (original !== undefined && (await hasOriginal(call, { name, original }))) return { name, original }
-    if (this.#latest.get(database) === name) this.#latest.delete(database)
     throw original === undefined ? branchEnded(name) : originalEnded({ name, original })
   }
 
-  /** The branch for a write. Concurrent first writes get the same one. */
-  forWrite(call: Call, database: string): Promise<WorkBranch> {
-    return this.#inTurn(async () => (await this.find(call, database)) ?? this.#make(call, database, {}))
+  /** The branch for a write. Each write to an original gets a new one. */
+  async forWrite(call: Call, database: string): Promise<WorkBranch> {
+    return (await this.find(call, database)) ?? this.#inTurn(() => this.#make(call, database, {}))
   }
 
   /** Gives the original a new branch. Its earlier one stays until it expires. */
-  restart(call: Call, database: string, moment: Moment): Promise<WorkBranch> {
-    return this.#inTurn(async () => {
-      const earlier = this.#isOwn(database) ? await this.find(call, database) : undefined
-      return this.#make(call, earlier?.original ?? database, moment)
-    })
+  async restart(call: Call, database: string, moment: Moment): Promise<WorkBranch> {
+    const original = (await this.find(call, database))?.original ?? database
+    return this.#inTurn(() => this.#make(call, original, moment))
   }
 
+  /** Branches are made one at a time, so that each counts for the limit of the next. */
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
     const result = this.#turn.then(work)
     this.#turn = result.catch(() => undefined)
@@ -77,7 +73,6 @@ export class WorkBranches {
     // A past moment may belong to an earlier database of that name.
     const isPast = Object.keys(moment).length > 0
     if (isPast && !(await hasOriginal(call, { name, original }))) throw originalEnded({ name, original })
-    this.#latest.set(original, name)
     return { name, original }
   }
 

@@ -16,6 +16,8 @@ let cluster: TestCluster
 let store: string
 let reader: Agent
 let brancher: Agent
+/** The branch that one test writes, and the next one promotes. */
+let work: string
 const clients: Client[] = []
 
 const database = 'shop'
@@ -123,14 +125,22 @@ test('a long query reports progress, and its cancellation ends it on the node', 
   await eventually('it ends before its timeout', () => busyReaders().length === 0, { everyMs: 200, limitMs: 5_000 })
 })
 
-test('in the mode branch, writes go to one branch that expires, and the original stays', async () => {
+test('in the mode branch, each conversation writes to its own branch that expires, and the original stays', async () => {
   const { call, data } = brancher
-  const [{ branch }, second] = await Promise.all(
-    [3, 4].map((n) => call('write', { database, queries: [`INSERT INTO rows VALUES (${n})`] })),
+  const [{ branch }, other] = await Promise.all(
+    ['3', 'no_such_column'].map((n) => call('write', { database, queries: [`INSERT INTO rows VALUES (${n})`] })),
   )
-  expect(second.branch).toEqual(branch)
-  await data('write', { database: branch.name, queries: ['CREATE TABLE notes (body)'] })
-  expect((await data('query', { database, sql: ALL })).rows.flat()).toEqual([1, 2, 3, 4])
+  work = branch.name
+  const rowsOf = async (name: string) => (await data('query', { database: name, sql: ALL })).rows.flat()
+  expect(await rowsOf(database)).toEqual([1, 2])
+  expect(other.error.code).toBe('SQL_ERROR')
+  await data('write', { database: other.branch.name, queries: ['INSERT INTO rows VALUES (8)'] })
+  await data('write', { database: work, queries: ['INSERT INTO rows VALUES (4)', 'CREATE TABLE notes (body)'] })
+  expect([await rowsOf(work), await rowsOf(other.branch.name)]).toEqual([
+    [1, 2, 3, 4],
+    [1, 2, 8],
+  ])
+  await cluster.ask(0, { op: 'delete', database: other.branch.name })
   expect((await cluster.ask(0, { op: 'settings', database: branch.name })).expires_at).toEqual(expect.any(String))
 
   for (const name of ['promote', 'restore'])
@@ -145,7 +155,7 @@ test('in the mode branch, writes go to one branch that expires, and the original
 test('a promotion says that the original has changed after a write, and not after a sleep, a wake or an election', async () => {
   const unchanged = { changes: [{ name: 'notes' }], original_changed: false }
   await hibernate(cluster, 0, database)
-  expect(await brancher.data('compare', { database })).toMatchObject(unchanged)
+  expect(await brancher.data('compare', { database: work })).toMatchObject(unchanged)
   await cluster.ask(0, { op: 'wake', database })
   await allActive(cluster, 0, database)
   await rowsAt(cluster, 0, database)
@@ -153,7 +163,7 @@ test('a promotion says that the original has changed after a write, and not afte
   const states = await Promise.all(replicas.map(raftStateOf))
   for (const [at, { pid }] of replicas.entries()) if (states[at]?.leads) process.kill(pid, 'SIGKILL')
   await eventually('a new leader serves', () => rowsAt(cluster, 0, database))
-  const { branch, untrusted_data } = await brancher.call('compare', { database })
+  const { branch, untrusted_data } = await brancher.call('compare', { database: work })
   expect(untrusted_data).toMatchObject(unchanged)
 
   await writeSoon(cluster, 0, database, 9)
@@ -167,7 +177,7 @@ test('a promotion says that the original has changed after a write, and not afte
 test('a write after the end of its branch fails, and creates nothing', async () => {
   const { branch } = await brancher.call('branch', { database })
   await cluster.ask(0, { op: 'delete', database: branch.name })
-  expect((await brancher.call('write', { database, queries: ['DELETE FROM rows'] })).error.code).toBe(
+  expect((await brancher.call('write', { database: branch.name, queries: ['DELETE FROM rows'] })).error.code).toBe(
     'DATABASE_NOT_FOUND',
   )
   expect((await brancher.data('list', {})).databases).not.toContain(branch.name)
@@ -208,8 +218,7 @@ test("after another customer has taken a deleted name, nobody takes the earlier 
   await client.databases.create('acme', { from: database, wake: false })
   expect(await branches()).toEqual([])
 
-  for (const name of ['acme', branch.name])
-    expect((await brancher.call('query', { database: name, sql: ALL })).error.message).toContain('was deleted')
+  expect((await brancher.call('query', { database: branch.name, sql: ALL })).error.message).toContain('was deleted')
   expect((await brancher.call('branch', { database: branch.name })).error.message).toContain('was deleted')
   const read = await brancher.call('query', { database: 'acme', sql: ALL })
   expect([read.branch, read.untrusted_data.rows.flat()]).toEqual([undefined, [1, 2, 3, 4]])
