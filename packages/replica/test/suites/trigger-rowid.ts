@@ -75,7 +75,7 @@ export const describeTriggerRowid = (scene: () => Scene): void => {
 
     test('sees the same alone, in a batch, without foreign keys, and among the writes of other callers', async () => {
       await define(VIEW)
-      const ways = [
+      const ways: readonly (() => Promise<unknown>)[] = [
         () => together('batch', [FIRE, 'SELECT 1']),
         () => execute(FIRE),
         () => together('transaction', [FIRE], { foreignKeys: false }),
