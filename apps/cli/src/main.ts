@@ -6,16 +6,21 @@ import { addCollectCommand } from './commands/db/collect.js'
 import { systemConfigOf } from './connection/system-paths.js'
 import { exitWithoutProbes, useDefaultUrl } from './connection/urls.js'
 import { clustersFolderOf } from './dev/running-clusters.js'
+import { devClusterOf } from './dev/variables.js'
 import { reportError } from './terminal/report-error.js'
 import { VERSION } from './version.js'
 
 /** Where the command was typed: npm and pnpm change to the directory of the package. */
 const directory = process.env.INIT_CWD ?? process.cwd()
 
+// As for a node, an empty variable is not set. Commander would take it for the current directory.
+if (process.env.DBCLUSTER_NODE__DATA_DIR === '') delete process.env.DBCLUSTER_NODE__DATA_DIR
+
 const environment = {
   directory,
   clustersFolder: clustersFolderOf(import.meta.url, process.env),
   serviceConfig: systemConfigOf('node'),
+  devDataDir: devClusterOf(process.env)?.dataDir,
   credential: process.env.DBCLUSTER_API_KEY,
 }
 

@@ -5,6 +5,7 @@ import { type DataDirectoryLock, lockDataDirectory } from '@dbcluster/runtime'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import { chooseDataDir } from '../src/connection/choose-data-dir.js'
 import { announceCluster } from '../src/dev/running-clusters.js'
+import { devClusterOf, variablesOf } from '../src/dev/variables.js'
 
 let home = ''
 const locks: DataDirectoryLock[] = []
@@ -61,4 +62,20 @@ test('without any node a command says where it looked', async () => {
     code: 'NODE_UNREACHABLE',
     message: `found no node: there are no keys in ${join(home, 'data')}, and no \`npm start\` runs`,
   })
+})
+
+test('with the variables of a test cluster, a command reaches no other node', async () => {
+  await startCluster('a')
+  mkdirSync(join(home, 'data/keys'), { recursive: true })
+  const inherited = { DBCLUSTER_NODE__DATA_DIR: '/var/lib/dbcluster' }
+  const ofTests = { url: 'http://127.0.0.1:1', apiKey: 'k', dataDir: join(home, 'tests') }
+  const env = { ...inherited, ...variablesOf(ofTests) }
+  expect(env.DBCLUSTER_NODE__DATA_DIR).toBe('')
+  const environment = {
+    directory: home,
+    clustersFolder: join(home, 'clusters'),
+    devDataDir: devClusterOf(env)?.dataDir,
+  }
+  expect(await chooseDataDir(environment, undefined)).toBe(ofTests.dataDir)
+  expect(devClusterOf({ ...env, DBCLUSTER_URL: 'http://127.0.0.1:2' })).toBeUndefined()
 })

@@ -231,7 +231,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     sqliteVersion: binary.sqliteVersion,
     monitor: monitor.answers,
     usage: monitor.counter,
-    authenticator: await openAuthenticator(config, { keys, coordinator, logger, nowMs }),
+    authenticator: await openAuthenticator(config, { keys, coordinator, network, logger, nowMs, onStop }),
     planner: createSqlPlanner({
       sqlMaxBytes: config.sql.statementMaxBytes,
       parametersMax: config.sql.parametersMax,

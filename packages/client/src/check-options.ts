@@ -29,23 +29,49 @@ export const checkOptions = (
   code: ErrorCode = 'INVALID_REQUEST',
 ): void => {
   if (options === undefined) return
-  const known = (): string[] => Object.keys(names).filter((name) => !name.endsWith(')'))
-  const hint = (): string => `its options are ${known().join(', ')}`
   if (typeof options === 'string' || Array.isArray(options) || options instanceof Date)
-    throw new DbClusterError(code, `${what} takes its options as an object with their names`, { hint: hint() })
+    throw new DbClusterError(code, `${what} takes its options as an object with their names`, { hint: hintOf(names) })
   for (const [name, value] of Object.entries(options ?? {})) {
     if (Object.hasOwn(names, name)) continue
     const fault = `${what} has no option ${JSON.stringify(name)}`
     if (warned.has(fault)) continue
-    const isOtherName = (others: string): boolean => !!suggest(name, others.split(' '), { editsMax: () => 0 })
-    const meant =
-      Object.entries(names).find(([, others]) => isOtherName(others))?.[0] ?? suggest(name, known(), { editsMax })
-    // A variable that is not set asks for nothing. But a key without its database would open all.
+    const meant = meantBy(name, names)
+    // A variable that is not set asks for nothing. But a filter without its database would select all.
     if (value === undefined && meant !== 'database') continue
-    if (meant) throw new DbClusterError(code, `${fault}; did you mean ${meant}?`, { hint: hint() })
+    if (meant) throw new DbClusterError(code, `${fault}; did you mean ${meant}?`, { hint: hintOf(names) })
     if (warned.size >= WARNINGS_MAX) continue
     warned.add(fault)
     // biome-ignore lint/suspicious/noConsole: the only way to warn in Node.js, browsers and workers alike
-    console.warn(`dbcluster: ${fault}, and ignores it; ${hint()}`)
+    console.warn(`dbcluster: ${fault}, and ignores it; ${hintOf(names)}`)
   }
+}
+
+/**
+ * The check for a call that makes a key or a token. It refuses each unknown option, because that may have been meant to narrow the credential.
+ * @throws DbClusterError `INVALID_REQUEST`
+ */
+export const checkCredentialOptions = (what: string, options: unknown, names: OptionNames): void => {
+  const unknown = Object.keys(isNamed(options) ? options : {}).find((name) => !Object.hasOwn(names, name))
+  if (unknown === undefined) return checkOptions(what, options, names)
+  const meant = meantBy(unknown, names)
+  const fault = `${what} has no option ${JSON.stringify(unknown)}`
+  const message = meant
+    ? `${fault}; did you mean ${meant}?`
+    : `${fault}, so the credential could allow more than you want`
+  throw new DbClusterError('INVALID_REQUEST', message, { hint: hintOf(names) })
+}
+
+const isNamed = (options: unknown): options is object =>
+  typeof options === 'object' && options !== null && !Array.isArray(options)
+
+const knownOf = (names: OptionNames): string[] => Object.keys(names).filter((name) => !name.endsWith(')'))
+
+const hintOf = (names: OptionNames): string => `its options are ${knownOf(names).join(', ')}`
+
+/** The option that a caller probably meant. */
+const meantBy = (name: string, names: OptionNames): string | undefined => {
+  const isOtherName = (others: string): boolean => !!suggest(name, others.split(' '), { editsMax: () => 0 })
+  return (
+    Object.entries(names).find(([, others]) => isOtherName(others))?.[0] ?? suggest(name, knownOf(names), { editsMax })
+  )
 }

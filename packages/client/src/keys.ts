@@ -1,8 +1,8 @@
 import { checkDatabaseName, DbClusterError, type KeyInfo as NodeKeyInfo } from '@dbcluster/protocol/client'
 import type { KeyInfo, TokenInfo } from '../generated/operations.js'
-import type { Caller, CallOptions } from './caller.js'
-import type { OptionNames } from './check-options.js'
-import type { OptionsOf } from './options.js'
+import { CALL_OPTIONS, type Caller, type CallOptions } from './caller.js'
+import { checkCredentialOptions, type OptionNames } from './check-options.js'
+import { type OptionsOf, optionNames } from './options.js'
 import { randomId } from './random-id.js'
 import { withCamelCase } from './spelling.js'
 
@@ -63,6 +63,7 @@ export const createKeySecret = async (secret: string = randomId() + randomId()):
 /** The part of a client that works with keys. */
 export const createKeys = (caller: Caller): ClientKeys => ({
   create: async (options = {}) => {
+    checkCredentialOptions('createKey', options, optionNames('createKey', { ...CALL_OPTIONS, ...APP_HINT }))
     const { database, databases } = options
     const unset = ['database', 'databases'].find((field) => field in Object(options))
     if (unset && database === undefined && databases === undefined)
@@ -70,7 +71,7 @@ export const createKeys = (caller: Caller): ClientKeys => ({
         hint: 'pass the name; for a key of the whole app, leave the option out',
       })
     const { hash, keyOf } = await createKeySecret()
-    const { key } = await caller.send({ op: 'createKey', hash, scope: 'write' }, options, APP_HINT)
+    const { key } = await caller.send({ op: 'createKey', hash, scope: 'write' }, options)
     return withCamelCase({ ...key, key: keyOf(key.id) })
   },
   list: async (options) => (await caller.send({ op: 'listKeys' }, options, APP_HINT)).keys,
@@ -83,6 +84,7 @@ export const createKeys = (caller: Caller): ClientKeys => ({
 /** The part of a client that makes tokens. */
 export const createTokens = (caller: Caller): ClientTokens => ({
   create: async (database, options) => {
+    checkCredentialOptions('createToken', options, optionNames('createToken', CALL_OPTIONS))
     if (options && 'tables' in Object(options) && options.tables === undefined && options.rowsOnly === undefined)
       throw new DbClusterError('INVALID_REQUEST', 'tables is undefined, so the token would not be narrow', {
         hint: 'pass the names, or set rowsOnly',

@@ -1,7 +1,7 @@
 import { checkDatabaseName, DbClusterError, OPERATION_FIELDS, timeLimitMs } from '@dbcluster/protocol/client'
 import type { KeyInfo, SettingsChange } from '../generated/operations.js'
 import { CALL_OPTIONS, type Caller, type CallOptions, callOptionsOf } from './caller.js'
-import { checkOptions, type OptionNames } from './check-options.js'
+import { checkCredentialOptions, checkOptions, type OptionNames } from './check-options.js'
 import { Database } from './database.js'
 import { type CreatedKey, createKeySecret, type KeyOptions } from './keys.js'
 import { timeOf } from './moment.js'
@@ -43,9 +43,10 @@ const DISTURBED = ['CREATION_FAILED', 'TIMEOUT']
 
 /** Repeats a sign-up until it has an outcome or its time is over. A node's restart takes longer than the transport retries. */
 export const signUp = async (caller: Caller, name: string, options: CreateOptions = {}): Promise<CreatedDatabase> => {
-  checkOptions('create', options, CREATE_OPTIONS)
+  const check = options?.key ? checkCredentialOptions : checkOptions
+  check('create', options, CREATE_OPTIONS)
   const { settings, key, timeoutMs = timeLimitMs('create') } = options
-  if (key) checkOptions('key', key, KEY_OPTIONS)
+  if (key) checkCredentialOptions('key', key, KEY_OPTIONS)
   const { name: keyName, scope = 'write', expiresAt } = typeof key === 'object' ? (key ?? {}) : {}
   const secret = key ? await createKeySecret() : undefined
   const wanted = {

@@ -143,7 +143,27 @@ test('the table of this test has every method that takes options', () => {
   expect(all.filter((method) => !(method in CALLS))).toEqual(['connect', 'close', 'db.sql'])
 })
 
-test.each(Object.keys(CALLS) as Method[])('%s warns once of an unknown option, and goes on', async (method) => {
+const MAKES_CREDENTIAL: readonly Method[] = ['keys.create', 'tokens.create', 'databases.create key']
+const OTHER_METHODS = (Object.keys(CALLS) as Method[]).filter((method) => !MAKES_CREDENTIAL.includes(method))
+
+test.each(MAKES_CREDENTIAL)(
+  '%s refuses each unknown option, which may have been meant to narrow it',
+  async (method) => {
+    for (const options of [{ tenant: 'acme' }, { tenant: 'acme' }, { tenant: undefined }])
+      await expect(call(method, options)).rejects.toMatchObject({
+        code: 'INVALID_REQUEST',
+        message: expect.stringContaining('"tenant"'),
+      })
+    expect(sent).toEqual([])
+  },
+)
+
+test('a sign-up with a key refuses an unknown option, also after a warning of it', async () => {
+  await call('databases.create', { viewer: true })
+  await expect(call('databases.create', { key: true, viewer: true })).rejects.toMatchObject({ code: 'INVALID_REQUEST' })
+})
+
+test.each(OTHER_METHODS)('%s warns once of an unknown option, and goes on', async (method) => {
   const name = `own ${method}`
   await call(method, { [name]: 1 })
   await call(method, { [name]: 1 })

@@ -131,6 +131,8 @@ export interface NodeConfig {
     readonly apiKeys: readonly ApiKeyConfig[]
     readonly jwt: readonly JwtConfig[]
     readonly clockToleranceMs: number
+    /** 0: no limit. @internal */
+    readonly maxIsolationMs?: number
   }
   /** 0 stands for any number. */
   readonly limits: {
@@ -260,6 +262,7 @@ const toNodeConfig = (file: NodeFile, sources: NodeConfigSources): NodeConfig =>
         ...key,
         ...(may_create === undefined ? {} : { mayCreate: may_create }),
       })),
+      maxIsolationMs: toMilliseconds(auth.max_isolation),
       clockToleranceMs: toMilliseconds(auth.clock_tolerance),
       jwt: auth.jwt.map(({ algorithm, key, key_file, jwks, issuer, audience }) => ({
         algorithm,

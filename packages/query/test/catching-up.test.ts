@@ -58,6 +58,22 @@ test('a request waits for it to catch up, and gets the true answer', async () =>
   ])
 })
 
+test('a request that a node refuses after a long absence waits for it to catch up', async () => {
+  const world = createWorld({ progress: { hasCaughtUp: false } })
+  const { authenticator, coordinator } = world.components
+  const { authenticate } = authenticator
+  let isBack = false
+  authenticator.authenticate = async (credential) => {
+    if (isBack) return authenticate(credential)
+    throw new DbClusterError('NOT_ADMITTED', 'this node was away', { details: { reason: 'isolated' } })
+  }
+  const response = world.ask({ op: 'whoami' })
+  await new Promise(setImmediate)
+  isBack = true
+  Object.assign(coordinator, { hasCaughtUp: true })
+  expect(await response).toMatchObject({ ok: true })
+})
+
 test('a member without a majority serves what it knows', async () => {
   const world = createWorld({ records: [record], answer, progress: { hasCaughtUp: false } })
   expect(await world.ask({ op: 'query', database, statement })).toMatchObject({ ok: true })

@@ -16,7 +16,7 @@ import { clusterFiles } from '../dev/plan.js'
 import { exitCodeOf, runCommand } from '../dev/run-command.js'
 import { announceCluster } from '../dev/running-clusters.js'
 import { startKeeper } from '../dev/start-keeper.js'
-import { variablesOf } from '../dev/variables.js'
+import { devClusterIn, variablesOf } from '../dev/variables.js'
 import { integerOption, listOption } from '../terminal/options.js'
 import { reportError } from '../terminal/report-error.js'
 
@@ -145,8 +145,7 @@ const runDev = async (options: DevOptions, environment: Environment, nodeProgram
     if (!isQuiet) await introduce(running, { directory, isTemporary })
     if (options.demo) await runDemo(running, { say, signal: stopping.signal })
     if (!hasCommand) return
-    // Commands prefer a data directory to DBCLUSTER_URL, and an inherited one belongs to another network.
-    const env = { ...process.env, DBCLUSTER_NODE__DATA_DIR: undefined, ...variablesOf(running.url, running.api_key) }
+    const env = { ...process.env, ...variablesOf(devClusterIn(running)) }
     const exited = runCommand(options.command, env, keeper)
     stopListening()
     await end(await exited)

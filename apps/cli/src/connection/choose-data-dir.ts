@@ -14,17 +14,20 @@ export interface Environment {
   readonly clustersFolder: string
   /** The configuration file of the node that runs as a system service on this machine. */
   readonly serviceConfig?: string
+  /** That of the cluster whose tests run this command. */
+  readonly devDataDir?: string | undefined
 }
 
 /**
  * Returns the data directory of the node that a command should connect to. The first available choice wins:
- * (1) `--data-dir`, (2) `./data` if it contains keys, (3) a cluster started by `npm start`, (4) the system service.
+ * (1) `--data-dir`, (2) the cluster of the tests, (3) `./data` if it contains keys, (4) a cluster started by `npm start`, (5) the system service.
  * @throws DbClusterError `NODE_UNREACHABLE` if no node is found, `INVALID_REQUEST` if `npm start` runs several clusters
  */
 export const chooseDataDir = async (
-  { directory, clustersFolder, serviceConfig }: Environment,
+  { directory, clustersFolder, serviceConfig, devDataDir }: Environment,
   given: string | undefined,
 ): Promise<string> => {
+  if (given === undefined && devDataDir) return devDataDir
   const usual = resolve(directory, given ?? 'data')
   if (given !== undefined || existsSync(join(usual, 'keys'))) return usual
   const clusters = await runningClusters(clustersFolder)

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { fileURLToPath } from 'node:url'
 import { type Client, createClient, type Database, DbClusterError, isDbClusterError } from '@dbcluster/client'
 import { readMigrationFolder } from '../commands/migrate/files.js'
-import { variablesOf } from '../dev/variables.js'
+import { devClusterOf, variablesOf } from '../dev/variables.js'
 import { checkInit } from './check-init.js'
 import { type ReachedCluster, startDev } from './start-dev.js'
 
@@ -60,7 +60,7 @@ export const startTestCluster = async (init: TestClusterInit = {}): Promise<Test
   const { migrations, prepare, nodes, set } = init
   const path = migrations instanceof URL ? fileURLToPath(migrations) : migrations
   const folder = path === undefined ? undefined : await readMigrationFolder(process.cwd(), path)
-  const shared = nodes === undefined && set === undefined ? sharedCluster(process.env) : undefined
+  const shared = nodes === undefined && set === undefined ? devClusterOf(process.env) : undefined
   const args = [`--nodes=${nodes ?? 1}`, ...Object.entries(set ?? {}).map(([key, value]) => `--set=${key}=${value}`)]
   const reached = shared ?? (await startDev(fileURLToPath(new URL('./dbcluster.js', import.meta.url)), args))
   const cluster = new RunningCluster(reached, (shared && process.env.DBCLUSTER_TEST_TEMPLATE) || undefined)
@@ -77,11 +77,6 @@ export const startTestCluster = async (init: TestClusterInit = {}): Promise<Test
   }
 }
 
-const sharedCluster = (env: NodeJS.ProcessEnv): ReachedCluster | undefined => {
-  const { DBCLUSTER_URL: url, DBCLUSTER_API_KEY: apiKey, DBCLUSTER_DEV_URL: devUrl } = env
-  return url && apiKey && url === devUrl ? { url, apiKey } : undefined
-}
-
 /** Node.js 20 has the symbol, but the contexts of some test runners lack it. */
 const DISPOSE: typeof Symbol.asyncDispose = Symbol.asyncDispose ?? Symbol.for('Symbol.asyncDispose')
 
@@ -89,6 +84,7 @@ class RunningCluster implements TestCluster {
   readonly url: string
   readonly apiKey: string
   readonly client: Client
+  readonly #dataDir: string
   /** The name of the database that new ones are copies of. */
   #template: string | undefined
   /** The database of the next test. Its rqlited starts while the present test runs. */
@@ -100,17 +96,18 @@ class RunningCluster implements TestCluster {
   #stopped: Promise<void> | undefined
   declare [Symbol.asyncDispose]: () => Promise<void>
 
-  constructor({ url, apiKey, stop }: ReachedCluster, template: string | undefined) {
+  constructor({ url, apiKey, dataDir, stop }: ReachedCluster, template: string | undefined) {
     this.url = url
     this.apiKey = apiKey
     this.client = createClient({ url, apiKey })
+    this.#dataDir = dataDir
     this.#template = template
     this.#stopNodes = stop
     this[DISPOSE] = this.stop
   }
 
   get env(): TestCluster['env'] {
-    return variablesOf(this.url, this.apiKey, this.#template)
+    return variablesOf({ url: this.url, apiKey: this.apiKey, dataDir: this.#dataDir }, this.#template)
   }
 
   // Both methods are bound, so that they serve as hooks: `after(cluster.stop)`.

@@ -3,14 +3,13 @@ import { Socket } from 'node:net'
 import { createInterface } from 'node:readline'
 import { DbClusterError } from '@dbcluster/client'
 import type { ClusterFile } from '../dev/cluster.js'
+import { type DevCluster, devClusterIn } from '../dev/variables.js'
 
 /** How much of the error output of `dev` an error quotes. */
 const OUTPUT_MAX_CHARS = 16_384
 
 /** A cluster that tests can use. */
-export interface ReachedCluster {
-  readonly url: string
-  readonly apiKey: string
+export interface ReachedCluster extends DevCluster {
   /** Stops it and deletes its data. Absent if another process owns the cluster. */
   readonly stop?: () => Promise<void>
 }
@@ -45,11 +44,10 @@ export const startDev = async (program: string, args: readonly string[]): Promis
   dev.stderr.off('data', collect).on('data', (text: string) => process.stderr.write(text))
   const handles = [dev, ...dev.stdio.filter((pipe) => pipe instanceof Socket)]
   for (const handle of handles) handle.unref()
-  const { url, api_key: apiKey } = JSON.parse(line) as ClusterFile
   const stop = async (): Promise<void> => {
     for (const handle of handles) handle.ref()
     dev.stdin.end()
     await ended
   }
-  return { url, apiKey, stop }
+  return { ...devClusterIn(JSON.parse(line) as ClusterFile), stop }
 }

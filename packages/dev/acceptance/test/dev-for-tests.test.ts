@@ -83,7 +83,7 @@ test('tests under dev share its node, get copies of their template, and leave no
       assert.deepEqual(await cluster.client.databases.list(), [cluster.env.DBCLUSTER_TEST_TEMPLATE])
     })`,
   )
-  const line = `"${process.execPath}" ${tests} && "${process.execPath}" ${CLI} db list && exit 7`
+  const line = `"${process.execPath}" ${tests} && "${process.execPath}" ${CLI} db list && "${process.execPath}" ${CLI} node list && exit 7`
   const { code, output } = await node(CLI, 'dev', '--api-key', 'dbc_test_secret', '--', 'sh', '-c', line).ended
   expect(output).toMatch(/pass 4\n. fail 0/)
   expect(code).toBe(7)

@@ -30,7 +30,7 @@ export class CatchingUp {
     const { authenticator, coordinator } = this.#node
     if (this.#hasCaughtUp()) return authenticator.authenticate(credential)
     // A token names its network, which the node learns with the roster.
-    const doubted = coordinator.roster === undefined ? ['unknown_key', 'signature'] : ['unknown_key']
+    const doubted = ['unknown_key', 'isolated', ...(coordinator.roster === undefined ? ['signature'] : [])]
     return authenticator.authenticate(credential).catch(async (thrown: unknown) => {
       if (!doubted.includes(String(toDbClusterError(thrown).details?.reason))) throw thrown
       if (!(await this.#wait())) throw isBehind('whether the credential is valid')

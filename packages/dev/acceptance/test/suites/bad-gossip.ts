@@ -27,9 +27,9 @@ const stateOf = async (cluster: TestCluster, database: string): Promise<unknown>
         clusterId: status.cluster_id,
         replicas: status.replicas.map(({ peer_id, raft_port }) => `${peer_id} ${raft_port}`).sort(),
         rows: await rowsAt(cluster, index, database),
-        // A node writes this file when it first gets a lease message from a peer.
+        // A node writes these files when it first gets a lease message from a peer, and when it first reaches a majority.
         files: readdirSync(dataDir)
-          .filter((file) => !file.startsWith('leases.json'))
+          .filter((file) => !file.startsWith('leases.json') && file !== 'last-contact')
           .sort(),
       }
     }),
