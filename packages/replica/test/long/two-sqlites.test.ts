@@ -173,6 +173,43 @@ test('a read finds its row although an index has the REAL as a text', async () =
   expect(await rows('PRAGMA integrity_check')).toEqual([['ok']])
 })
 
+describe('an index finds a row whose key an older SQLite computes differently', () => {
+  beforeAll(async () => {
+    await execute("CREATE TABLE places (doc TEXT, s TEXT, r REAL, at TEXT, x AS (doc ->> 'x'), y REAL AS (x * 2))")
+    // SQLite 3.45 takes the next REAL for this decimal, and the next day for this time.
+    await execute('INSERT INTO places VALUES (?, ?, ?, ?)', [
+      '{"x":15.927454}',
+      '15.927454',
+      15.927454,
+      '2024-12-31 23:59:59.999999',
+    ])
+  })
+
+  test.each<readonly [string, string, SqlValue]>([
+    ['', "doc ->> 'x'", 15.927454],
+    ['UNIQUE', "json_extract(doc, '$.x')", 15.927454],
+    ['', 'CAST(s AS REAL)', 15.927454],
+    ['', 's + 0', 15.927454],
+    ['', 'round(r, 6)', 15.927454],
+    ['', 'x', 15.927454],
+    ['', 'y', 2 * 15.927454],
+    ['', 'date(at)', '2024-12-31'],
+  ])('%s %s', async (unique, key, value) => {
+    await execute('DROP INDEX IF EXISTS by_key')
+    await execute(`CREATE ${unique} INDEX by_key ON places (${key})`)
+    expect((await query(`SELECT count(*) FROM places WHERE ${key} = ?`, [value])).rows).toEqual([[1]])
+  })
+
+  test('and stays unique, also for the upserts of statements and triggers', async () => {
+    const upsert = `INSERT INTO places (doc) VALUES ('{"x":15.927454}') ON CONFLICT (doc ->> 'x') DO UPDATE SET s = s || '!'`
+    await execute("CREATE UNIQUE INDEX one_place ON places (doc ->> 'x')")
+    await execute(`CREATE TRIGGER again AFTER UPDATE OF r ON places BEGIN ${upsert}; END`)
+    for (const sql of [upsert, 'UPDATE places SET r = 0']) await execute(sql)
+    expect(await rows('SELECT s FROM places')).toEqual([['15.927454!!']])
+    await execute('DROP TABLE places')
+  })
+})
+
 test('REINDEX gives the indexes of an earlier release the form that reads can rely on', async () => {
   const definitions = [
     'CREATE TABLE old (r REAL, j TEXT)',

@@ -8,7 +8,7 @@ import type { Expression } from './expressions.js'
 import { withoutMathFunction } from './math.js'
 import { missingFunction } from './missing-functions.js'
 import { INDEX_MAX, refuseEscapedQuote, rewriteLike } from './operators.js'
-import { isIndexed, type Position } from './positions.js'
+import type { Position } from './positions.js'
 import type { Statement } from './statement.js'
 import { rewriteTime, TIME_FUNCTION } from './times.js'
 import { rewriteUuid, UUID_CONVERSION } from './uuids.js'
@@ -85,8 +85,8 @@ const isBeyondIndex = (value: SqlArgument): boolean =>
 const isPosition = (tree: Tree, at: number): boolean => /^(?:instr|length)$/.test(tree.calledAt(at))
 
 /** An older SQLite cuts the numbers of `substr()` and `round()` to 32 bits. */
-const smallNumbers: Rule = (statement, call, position) => {
-  if (!statement.isBefore('3.50.4') || isIndexed(position)) return
+const smallNumbers: Rule = (statement, call) => {
+  if (!statement.isBefore('3.50.4')) return
   for (const number of call.operands.slice(1)) {
     const mayBeLarge = statement.isKnown(number)
       ? statement.value(number, isBeyondIndex) !== undefined
@@ -97,8 +97,8 @@ const smallNumbers: Rule = (statement, call, position) => {
 }
 
 /** With an empty pattern, `replace()` of an older SQLite gives a number or a blob back as it is, and not as a text. */
-const replacement: Rule = (statement, { operands: [text, pattern] }, position) => {
-  if (!statement.isBefore('3.50.4') || isIndexed(position) || text === undefined || pattern === undefined) return
+const replacement: Rule = (statement, { operands: [text, pattern] }) => {
+  if (!statement.isBefore('3.50.4') || text === undefined || pattern === undefined) return
   if (!statement.isKnown(pattern) || statement.text(pattern, /^$/) !== undefined)
     statement.replace(text, sql`(${text}||'')`)
 }

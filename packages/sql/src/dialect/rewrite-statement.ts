@@ -12,6 +12,7 @@ import { type Expression, visitExpressions } from './expressions.js'
 import { rewriteCall } from './functions.js'
 import { rewriteNumbers } from './numbers.js'
 import { rewriteArrow, rewriteLike, rewriteTruthTest } from './operators.js'
+import { hideParsedKeys } from './parsed-keys.js'
 import { type Position, positionsOf } from './positions.js'
 import { type ColumnTypes, RealDigits } from './real-digits.js'
 import { type ArgumentTest, Statement, type StatementInit } from './statement.js'
@@ -99,6 +100,7 @@ const rewriteExpressions = (
   for (const position of positions) {
     const whole = visitExpressions(tree, position.node, (found) => visit(found, position))
     if (whole !== undefined) digits?.visitValue(whole, position)
+    if (types !== undefined) hideParsedKeys(statement, position, types)
   }
   return aliases
 }

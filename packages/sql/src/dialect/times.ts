@@ -3,17 +3,16 @@ import { joined, sql, type Template } from '../syntax/rewrites.js'
 import type { Tree } from '../syntax/tree.js'
 import { failure } from './errors.js'
 import type { Expression } from './expressions.js'
-import { isIndexed, type Position } from './positions.js'
 import type { Statement } from './statement.js'
 
 /** The date and time functions (https://sqlite.org/lang_datefunc.html). */
 export const TIME_FUNCTION = /^(?:date|time|datetime|julianday|unixepoch|strftime|timediff)$/
 
 /** Rewrites the time value, the modifiers and the format of a call, where an older SQLite gives another result. */
-export const rewriteTime = (statement: Statement, call: Expression, position: Position): void => {
+export const rewriteTime = (statement: Statement, call: Expression): void => {
   const { name, operands } = call
   const values = name === 'strftime' ? operands.slice(1) : operands
-  if (statement.isBefore('3.50.4') && !isIndexed(position)) {
+  if (statement.isBefore('3.50.4')) {
     for (const value of values.slice(0, name === 'timediff' ? 2 : 1)) keepSecond(statement, value)
   }
   if (name === 'timediff') return

@@ -14,6 +14,7 @@ import { withCode } from '../support/with-code.js'
 import { dialectOf, openReader } from './reader.js'
 
 const oldest = dialectOf()
+const recommended = dialectOf({ version: '3.50.4', options: [] })
 
 const TABLE = 'CREATE TABLE t (n INTEGER, price REAL, name TEXT, at DATETIME, j, "like" TEXT)'
 const schemaOf = (...definitions: readonly string[]): KnownSchema =>
@@ -35,7 +36,7 @@ describe('a statement that all versions run alike', () => {
     'CREATE TABLE log (exp DECIMAL(10, 2) REFERENCES log(exp), glob TEXT DEFAULT 85.4182525100126)',
     'ALTER TABLE t ADD COLUMN glob TEXT',
     'CREATE VIEW log(n) AS SELECT sqrt(price) FROM t',
-    "CREATE INDEX i ON t (date(at), substr(at, 1, n), lower(j), name || ':' || n, j ->> 'a')",
+    "CREATE INDEX i ON t (substr(at, 1, 7), lower(j ->> 'a'), name || ':' || n, CAST(j ->> 'a' AS INTEGER), price * n)",
     "CREATE UNIQUE INDEX i ON t (j || name) WHERE lower(name) LIKE 'a%'",
     'ALTER TABLE t ADD COLUMN x TEXT DEFAULT 1e2',
     'ALTER TABLE t ADD COLUMN x DEFAULT 1.5',
@@ -95,7 +96,7 @@ describe('a definition', () => {
     `CREATE TABLE u (price REAL CHECK (price NOT LIKE '*/%' /* why */), m DEFAULT 1_000, r DEFAULT (sqrt( 2 )),
       g AS (FLOOR( price )-mod(price,0.5)), label TEXT AS (price * 2), CHECK (if(price, 1, m)))`,
     'CREATE TABLE typed (j TEXT, n INTEGER AS (floor(j)), "it\'s" TEXT AS (j) STORED NOT NULL, a ANY AS (j)) STRICT',
-    "CREATE INDEX i ON t (floor(price), price || '', j ->> -1) WHERE name LIKE 'a%'",
+    "CREATE INDEX i ON t (floor(price), price || '', j ->> -1, (j ->> 'a') COLLATE NOCASE DESC) WHERE name LIKE 'a%'",
     "CREATE VIEW v AS SELECT ceil(price), strftime('%G\\%V', at) w, (SELECT concat_ws('/', price, n)) FROM t",
     `CREATE TRIGGER r AFTER UPDATE ON t WHEN NEW.name GLOB OLD.name BEGIN
       UPDATE t SET at = date(at, '+1 month', 'floor'), j = (SELECT json_group_object(name, trunc(price)) FROM t); END`,
@@ -160,10 +161,26 @@ describe('a definition', () => {
   ])('of an index on %s still serves the query', (expression) => {
     const table = 'CREATE TABLE p (first, last, email VARCHAR(80), kind ENUM, j, at DATETIME)'
     const rows = openReader()
-    for (const sql of [table, `CREATE INDEX i ON p (${expression})`]) rows(rewrite(sql, oldest, schemaOf(table)))
+    for (const sql of [table, `CREATE INDEX i ON p (${expression})`]) rows(rewrite(sql, recommended, schemaOf(table)))
     expect(String(rows(`EXPLAIN QUERY PLAN SELECT * FROM p WHERE ${expression} = 'a'`))).toContain(
       'SEARCH p USING INDEX i',
     )
+  })
+
+  test.each([
+    ["j ->> 'a'", false],
+    ['date(at)', false],
+    ['name * 2', false],
+    ['parsed', false],
+    ['kept', true],
+    ['label', true],
+    ["lower(j ->> 'a')", true],
+    ["CAST(j ->> 'a' AS INTEGER)", true],
+  ])('of an index on %s serves queries only if the oldest SQLite computes its keys alike', (key, isUsed) => {
+    const table = `CREATE TABLE p (name TEXT, j, at, parsed AS (j ->> 'a'), kept AS (j ->> 'a') STORED, label TEXT AS (j ->> 'b'))`
+    const rows = openReader()
+    for (const sql of [table, `CREATE INDEX i ON p (${key})`]) rows(rewrite(sql, oldest, schemaOf(table)))
+    expect(String(rows(`EXPLAIN QUERY PLAN SELECT * FROM p WHERE ${key} = 1`)).includes('SEARCH')).toBe(isUsed)
   })
 
   test('of a partial index with LIKE still serves the query', () => {
