@@ -244,6 +244,10 @@ tests:
           series: 'dbcluster_node_databases_damaged{job="dbcluster", instance="db1", state="differing"}',
           values: "0x79 1x20",
         }
+      - {
+          series: 'dbcluster_node_databases_damaged{job="dbcluster", instance="db1", state="uncompared"}',
+          values: "0x79 1x20",
+        }
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 10m
@@ -254,6 +258,7 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 85m
         exp_samples:
+          - { labels: '{alertname="DbclusterComparisonFails"}', value: 1 }
           - { labels: '{alertname="DbclusterDatabasesDamaged"}', value: 1 }
           - { labels: '{alertname="DbclusterReplicasDiffer"}', value: 1 }
 

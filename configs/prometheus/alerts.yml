@@ -302,6 +302,17 @@ groups:
             memory of that machine.
           runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#replicas-are-damaged
 
+      - alert: DbclusterComparisonFails
+        expr: max by (job) (dbcluster_node_databases_damaged{state="uncompared"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The replicas of {{ $value }} databases cannot be compared"
+          description: >-
+            A damaged replica may stay in service. `dbcluster scrub --status` names the nodes, and their logs have the cause.
+          runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#scrub
+
       - alert: DbclusterScrubOverdue
         expr: dbcluster_node_scrub_age_seconds / (dbcluster_node_scrub_interval_seconds > 0) > 1
         for: 60m

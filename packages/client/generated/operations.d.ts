@@ -1133,12 +1133,12 @@ export interface RequestedScrub {
   /** @deprecated Use `missingNodes`. */ readonly missing_nodes: ReadonlyArray<string>
 }
 
-/** A database that has a damaged replica now, or replicas that differ. */
+/** A database that has a damaged replica now, or replicas that differ or cannot be compared. */
 export interface DamagedDatabase {
   /** The full name. */
   readonly database: string
-  /** `repairing`: a sound replica replaces the damaged one. `no_majority`: a sound replica is left, and needs a recovery. `no_sound_copy`: the damaged files are kept. `differing`: the replicas differ, and no majority agrees. */
-  readonly state: "repairing" | "no_majority" | "no_sound_copy" | "differing"
+  /** `repairing`: a sound replica replaces the damaged one. `no_majority`: a sound replica is left, and needs a recovery. `no_sound_copy`: the damaged files are kept. `differing`: the replicas differ, and no majority agrees. `uncompared`: the comparison of a replica keeps failing. */
+  readonly state: "repairing" | "no_majority" | "no_sound_copy" | "differing" | "uncompared"
   /** Peer ids of the nodes with those replicas. */
   readonly nodes: ReadonlyArray<string>
   /** What is wrong with the first damaged replica. */

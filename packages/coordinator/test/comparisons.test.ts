@@ -1,4 +1,6 @@
+import { DbClusterError } from '@dbcluster/protocol'
 import { beforeEach, describe, expect, test } from '@jest/globals'
+import { UNCOMPARED_LEVEL } from '../src/core/replica/due-comparisons.js'
 import { INFO, LocalCluster, type LocalNode } from './support/local-cluster.js'
 import { start, votersOf } from './support/repaired.js'
 
@@ -11,8 +13,8 @@ const DAY_MS = 24 * 60 * 60_000
 let cluster: LocalCluster
 const node = (peerId: string): LocalNode => cluster.node(peerId)
 
-beforeEach(() => {
-  cluster = LocalCluster.of(NODES)
+const begin = (level?: number): void => {
+  cluster = LocalCluster.of(NODES, {}, level)
   cluster.ensure('NodeA', NAME)
   const { replicas = [], clusterId = '' } = node('NodeA').core.table.database(NAME)?.decree ?? {}
   for (const one of cluster.nodes.values()) {
@@ -20,7 +22,8 @@ beforeEach(() => {
     one.dispatch({ type: 'replicaReady', name: NAME, clusterId })
   }
   cluster.pass(10_000)
-})
+}
+beforeEach(() => begin())
 
 const sleep = (): void => {
   node('NodeA').dispatch({ type: 'asked', askId: 'sleep', request: { kind: 'hibernate', name: NAME } })
@@ -187,4 +190,35 @@ test.each([
   cluster.drop('NodeC')
   cluster.pass(15_000)
   expect(votersOf(cluster)).toEqual(['NodeA', 'NodeB', row.newcomer])
+})
+
+describe('a comparison that keeps failing', () => {
+  const uncompared = (): unknown => node('NodeB').core.table.database(NAME)?.replicas.NodeA?.value.uncompared
+  const fail = (): void => {
+    const question = node('NodeA').all('hashContent').at(-1)
+    if (question === undefined) throw new Error('NodeA was not asked to hash')
+    node('NodeA').dispatch({ type: 'answered', question, error: new DbClusterError('INTERNAL', 'no room') })
+    cluster.pass(3_000)
+  }
+
+  test('is not published to nodes of the last release', () => {
+    sleep()
+    for (let tries = 0; tries < 3; tries += 1) fail()
+    expect(node('NodeA').core.table.database(NAME)?.replicas.NodeA?.value).not.toHaveProperty('uncompared')
+  })
+
+  test('is published, and tried again each hour until it succeeds', () => {
+    begin(UNCOMPARED_LEVEL)
+    sleep()
+    const seen = [1, 2, 3].map(() => {
+      fail()
+      return uncompared()
+    })
+    expect([seen, sleepingHashes('NodeA')]).toEqual([[undefined, undefined, true], 3])
+    cluster.nowMs += 60 * 60_000
+    cluster.pass(10_000)
+    expect([uncompared(), sleepingHashes('NodeA')]).toEqual([true, 4])
+    hash({ NodeA: SAME })
+    expect(uncompared()).toBeUndefined()
+  })
 })

@@ -412,8 +412,8 @@ const DamagedDatabase = {
   database: { type: "string", description: "The full name." },
   state: {
     type: "string",
-    enum: ["repairing", "no_majority", "no_sound_copy", "differing"],
-    description: "`repairing`: a sound replica replaces the damaged one. `no_majority`: a sound replica is left, and needs a recovery. `no_sound_copy`: the damaged files are kept. `differing`: the replicas differ, and no majority agrees.",
+    enum: ["repairing", "no_majority", "no_sound_copy", "differing", "uncompared"],
+    description: "`repairing`: a sound replica replaces the damaged one. `no_majority`: a sound replica is left, and needs a recovery. `no_sound_copy`: the damaged files are kept. `differing`: the replicas differ, and no majority agrees. `uncompared`: the comparison of a replica keeps failing.",
   },
   nodes: { type: "array", items: { type: "string" }, description: "Peer ids of the nodes with those replicas." },
   finding: { type: "string", description: "What is wrong with the first damaged replica." },

@@ -17,23 +17,25 @@ export const toldState = ({ decree, replicas }: DatabaseRecord, peerId: string):
   return state?.clusterId === decree.clusterId ? state : undefined
 }
 
-/** The damage of a database, by its record. Undefined if no replica of its placement is damaged or differs. */
+/** The damage of a database, by its record. Undefined if no replica of its placement is damaged, differs, or cannot be compared. */
 export const damageOf = (record: DatabaseRecord): Damage | undefined => {
   if (record.deleted || !isMarked(record)) return undefined
   const placed = effectiveReplicas(record).map(({ peerId }) => ({ peerId, ...toldState(record, peerId) }))
   const damaged = placed.filter(({ damage }) => damage !== undefined)
   const differing = placed.filter(({ differs }) => differs === true)
-  if (damaged.length + differing.length === 0) return undefined
+  const uncompared = placed.filter((one) => one.uncompared === true)
+  if (damaged.length + differing.length + uncompared.length === 0) return undefined
   const sound = placed.flatMap(({ peerId, damage, status }) =>
     damage === undefined && status !== 'lost' ? peerId : [],
   )
   const finding = damaged[0]?.damage
   const lost = placed.flatMap(({ peerId, status }) => (status === 'lost' ? peerId : []))
   const isStopped = damaged.length > 0 && lost.length >= placed.length / 2
-  const whileServing = differing.length > 0 ? 'differing' : 'repairing'
+  const whileServing = differing.length > 0 ? 'differing' : damaged.length > 0 ? 'repairing' : 'uncompared'
   const withSound = isStopped ? 'no_majority' : whileServing
   const state = damaged.length > 0 && sound.length === 0 ? 'no_sound_copy' : withSound
-  const nodes = (state === 'differing' ? differing : damaged).map(({ peerId }) => peerId)
+  const marked = state === 'differing' ? differing : state === 'uncompared' ? uncompared : damaged
+  const nodes = marked.map(({ peerId }) => peerId)
   return { database: record.name, state, nodes, sound, lost, isStopped, ...(finding !== undefined && { finding }) }
 }
 
@@ -41,7 +43,7 @@ export const damageOf = (record: DatabaseRecord): Damage | undefined => {
 const isMarked = ({ replicas }: DatabaseRecord): boolean => {
   for (const peerId in replicas) {
     const state = replicas[peerId]?.value
-    if (state?.damage !== undefined || state?.differs === true) return true
+    if (state?.damage !== undefined || state?.differs === true || state?.uncompared === true) return true
   }
   return false
 }

@@ -19,7 +19,7 @@ export interface GroupPart extends Pick<Group, 'sample'> {
 /** Up to so many names are sorted faster than all records are read. */
 const FEW = 10_000
 
-const WORST_FIRST: readonly Damage['state'][] = ['no_sound_copy', 'no_majority', 'differing', 'repairing']
+const WORST_FIRST: readonly Damage['state'][] = ['no_sound_copy', 'no_majority', 'differing', 'repairing', 'uncompared']
 
 interface OpenGroup extends Group {
   readonly key: string
@@ -67,7 +67,7 @@ export class Census {
     return [...this.#groups.values()]
   }
 
-  /** @internal The databases with a damaged replica, or with replicas that differ. The worst first, and then by name. */
+  /** @internal The databases with a damaged replica, or with replicas that differ or cannot be compared. The worst first, and then by name. */
   damaged(): readonly Damage[] {
     const rank = ({ state }: Damage): number => WORST_FIRST.indexOf(state)
     return [...this.#damaged.values()].sort((a, b) => rank(a) - rank(b) || (a.database < b.database ? -1 : 1))

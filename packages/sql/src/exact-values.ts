@@ -19,7 +19,7 @@ export interface ExactRead {
 }
 
 /** SQLite's bound on columns (SQLITE_MAX_COLUMN). */
-const COLUMNS_MAX = 2_000
+export const COLUMNS_MAX = 2_000
 
 /**
  * Wraps a plain read so that rqlite does not convert its values: not by declared type (BOOLEAN, DATE, DATETIME and

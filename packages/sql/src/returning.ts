@@ -1,4 +1,4 @@
-import { exactColumn, exactIntegerColumn, exactTextColumn, withRowGuard } from './exact-values.js'
+import { COLUMNS_MAX, exactColumn, exactIntegerColumn, exactTextColumn, withRowGuard } from './exact-values.js'
 import { asciiLower, quoteIdentifier } from './identifier.js'
 import { significantTokens } from './lexer.js'
 import { numberParameters } from './parameters.js'
@@ -165,7 +165,8 @@ const exactClause = (
     }
     return isNew && TEXT_TYPE.test(types[at] ?? '') ? exactTextColumn(expression) : exactColumn(expression)
   })
-  if (isNew && rowidAt === undefined) rowidAt = exact.push(exactIntegerColumn('last_insert_rowid()')) - 1
+  if (isNew && rowidAt === undefined && exact.length < COLUMNS_MAX)
+    rowidAt = exact.push(exactIntegerColumn('last_insert_rowid()')) - 1
   if (starWidth > 0) {
     const names = Array.from({ length: starWidth }, (_, at) => `c${at}`)
     const sameWidth = `WITH _dbc(${names})AS(SELECT*FROM main.${quoteIdentifier(plan.target ?? '')})SELECT 1 FROM _dbc`

@@ -2,6 +2,8 @@ import type { SqlValue, StatementInput } from '@dbcluster/client'
 
 /** Parameters of one INSERT. SQLite allows 32,766, but rqlited needs quadratic time for them. */
 const VALUES_MAX = 2_000
+/** Columns of a SELECT. A single row of VALUES may have more, such as a rowid beside all columns of the widest table. */
+const COLUMNS_MAX = 2_000
 
 /** How rows become an INSERT. */
 export interface InsertShape {
@@ -40,6 +42,7 @@ export const rowStatements = <Row extends { readonly values: Values }>(
 /** A column with a REAL takes two elements of a row: each value, and its divisor if it is a REAL. */
 const asJson = (rows: readonly Values[], { head, wrap }: InsertShape): StatementInput | undefined => {
   const hasReal = (rows[0] ?? []).map((_, at) => rows.some((values) => typeof values[at] === 'number'))
+  if (hasReal.length > COLUMNS_MAX) return undefined
   const texts: string[] = []
   for (const values of rows) {
     const elements = values.map((value, at) => elementsOf(value, hasReal[at] === true))

@@ -89,6 +89,7 @@ export const describeDamaged = (status: ScrubStatus, { database, state, nodes }:
       `differs on ${on}, and no majority agrees`,
       'export it from the node that has the right rows, and import that file with --replace',
     ],
+    uncompared: [`cannot be compared on ${on}`, 'the log there has the cause, at "A replica could not be compared"'],
   }[state]
   return `${database} ${what}.\n  Next: ${next}`
 }

@@ -3,6 +3,7 @@ import { CLOCK_WRONG } from './clock-wrong.js'
 import { type Condition, isSilent, measured } from './condition.js'
 import {
   apartFromDamage,
+  COMPARISON_FAILS,
   DAMAGE_FOUND,
   DATABASES_DAMAGED,
   REPLICAS_DIFFER,
@@ -267,6 +268,7 @@ export const CONDITIONS: readonly Condition[] = [
   HISTORY_HAS_GAP,
   BACKUPS_LATE,
   DAMAGE_FOUND,
+  COMPARISON_FAILS,
   SCRUB_OVERDUE,
   RESTORE_TEST_FAILED,
   RESTORE_TEST_LATE,

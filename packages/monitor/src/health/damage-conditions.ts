@@ -75,6 +75,30 @@ export const REPLICAS_DIFFER: Condition = {
   ended: () => 'The replicas of all databases agree again.',
 }
 
+/** A replica with other rows would stay in service (I16). */
+export const COMPARISON_FAILS: Condition = {
+  name: 'DbclusterComparisonFails',
+  severity: 'warning',
+  threshold: 0,
+  forMs: MINUTE_MS,
+  appStep: 'Tell the operator of the network.',
+  find: (situation) => {
+    const databases = inState(situation, 'uncompared')
+    if (databases.length === 0) return []
+    const what = `replicas of ${counted(databases.length, 'database', 'databases')} cannot be compared`
+    return [
+      {
+        databases,
+        headline: `the ${what}`,
+        summary: `The ${what}, so a damaged one may stay in service: ${listed(databases)}.`,
+        nextStep:
+          '`dbcluster scrub --status` names the nodes. Their logs have the cause, at "A replica could not be compared". The nodes try again each hour.',
+      },
+    ]
+  },
+  ended: () => 'The replicas of all databases can be compared again.',
+}
+
 /** The repair needs no operator, but the disk does. */
 export const DAMAGE_FOUND: Condition = {
   name: 'DbclusterDamageFound',

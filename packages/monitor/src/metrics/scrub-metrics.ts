@@ -12,7 +12,7 @@ export type ScrubGauges = () => ScrubVitals & {
 }
 
 const NO_SCRUB: ScrubGauges = () => ({ ageMs: 0, intervalMs: 0, unverified: 0, visits: {}, found: {}, damaged: [] })
-const STATES = ['repairing', 'no_majority', 'no_sound_copy', 'differing'] as const
+const STATES = ['repairing', 'no_majority', 'no_sound_copy', 'differing', 'uncompared'] as const
 
 /** Adds the metrics of the scrub and of damage. */
 export const registerScrubMetrics = (registry: Registry, read: ScrubGauges = NO_SCRUB): void => {
@@ -66,7 +66,7 @@ export const registerScrubMetrics = (registry: Registry, read: ScrubGauges = NO_
   )
   new Gauge({
     name: 'dbcluster_node_databases_damaged',
-    help: 'Databases of the network with a damaged replica, or with replicas that differ, by state',
+    help: 'Databases of the network with a damaged replica, or with replicas that differ or cannot be compared, by state',
     labelNames: ['state'],
     registers,
     collect() {

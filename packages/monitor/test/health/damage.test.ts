@@ -38,6 +38,16 @@ test('one damaged replica is a missing one, and replicas that differ are a probl
   expect(await conditions('a')).toEqual([])
 })
 
+test('a comparison that keeps failing is a problem until it succeeds', async () => {
+  start({ x_wide: { a: { status: 'stopped', uncompared: true } } })
+  const { problems } = await network.overview('b')
+  expect(problems).toMatchObject([
+    { condition: 'DbclusterComparisonFails', summary: expect.stringContaining('x_wide') },
+  ])
+  network.change(database('x_wide', ASLEEP))
+  expect(await conditions('b')).toEqual([])
+})
+
 test.each([
   [{ ageMs: HOUR_MS, intervalMs: HOUR_MS }, []],
   [{ ageMs: HOUR_MS + 1, intervalMs: HOUR_MS }, ['ScrubOverdue']],

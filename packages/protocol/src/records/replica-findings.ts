@@ -32,4 +32,6 @@ export const replicaFindings = {
   disputes: Type.Optional(Type.Literal(true)),
   /** Level 6. The replicas have different rows, and no majority has those of this one. */
   differs: Type.Optional(Type.Literal(true)),
+  /** Level 7. Its node keeps failing to hash its rows, so it may differ from the others unnoticed. */
+  uncompared: Type.Optional(Type.Literal(true)),
 }

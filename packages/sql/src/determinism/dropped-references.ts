@@ -1,3 +1,4 @@
+import { chained } from '../chained.js'
 import { asciiLower, quoteIdentifier, quoteString } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
 import { Source } from '../syntax/source.js'
@@ -131,22 +132,22 @@ const namesIn = ({ sql }: { readonly sql: string }): readonly string[] => {
 const columnsOf = ({ table, columns }: Loss): readonly string[] =>
   columns.map((column) => `${quoteIdentifier(table)}.${quoteIdentifier(column)}`)
 
-const refers = (loss: Loss): string =>
-  `(${columnsOf(loss)
-    .map((column) => `${column} IS NOT NULL`)
-    .join(' AND ')})`
+const refers = (loss: Loss): string => {
+  const filled = columnsOf(loss).map((column) => `${column} IS NOT NULL`)
+  return `(${chained(filled, ' AND ')})`
+}
 
 /** For each table, a query for its rows that have one of these keys. */
 const countsOf = (losses: readonly Loss[]): readonly string[] =>
   [...new Set(losses.map(({ table }) => table))].map((table) => {
     const where = losses.filter((loss) => loss.table === table).map(refers)
-    return `SELECT count(*)AS n,${quoteString(table)}AS t FROM ${quoteIdentifier(table)} WHERE ${where.join(' OR ')}`
+    return `SELECT count(*)AS n,${quoteString(table)}AS t FROM ${quoteIdentifier(table)} WHERE ${chained(where, ' OR ')}`
   })
 
 /** The key is compared as bytes, since a rebuilt table may give it another type. */
 const countsByKey = (loss: Loss): string => {
   const key = columnsOf(loss).map((column) => `hex(${column})`)
-  return `SELECT ${key.join("||' '||")}AS key,count(*)AS n FROM ${quoteIdentifier(loss.table)} WHERE ${refers(loss)}GROUP BY 1`
+  return `SELECT ${chained(key, "||' '||")}AS key,count(*)AS n FROM ${quoteIdentifier(loss.table)} WHERE ${refers(loss)}GROUP BY 1`
 }
 
 const failIfAny = (counts: readonly string[]): string =>

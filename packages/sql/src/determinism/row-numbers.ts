@@ -1,3 +1,4 @@
+import { chained } from '../chained.js'
 import { quoteIdentifier } from '../identifier.js'
 import { type Edit, insertion } from '../syntax/edits.js'
 import { hasOneRow, type InsertShape, insertShapeOf } from '../syntax/insert-shape.js'
@@ -236,7 +237,7 @@ const lookedUp = (id: number, { keys, matches, order, rows }: Lookup, mayMiss: b
   const columns = keys.map((key, at) => `${key} AS _dbcluster_${at}`)
   const numbered = `SELECT ${columns},row_number()OVER(${order})AS _dbcluster_n,count(*)OVER()AS _dbcluster_all ${rows}`
   const none = `SELECT ${keys.map(() => 'NULL')},0,0 FROM temp.json_each('[]'),temp.json_each('[]'),temp.json_each('[]')`
-  const lookup = `FROM temp.json_each('[0]')AS _dbcluster_one CROSS JOIN(${numbered} UNION ALL ${none})WHERE ${matches.join(' AND ')}`
+  const lookup = `FROM temp.json_each('[0]')AS _dbcluster_one CROSS JOIN(${numbered} UNION ALL ${none})WHERE ${chained(matches, ' AND ')}`
   return {
     id,
     sql: (count) => {

@@ -1,3 +1,4 @@
+import { chained } from '../chained.js'
 import { quoteString } from '../identifier.js'
 import { applyEdits, type Edit, insertion } from '../syntax/edits.js'
 import { child, childrenOf, contains, type Node, operandsOf } from '../syntax/node.js'
@@ -119,7 +120,8 @@ const rowKey = (scopes: Scopes, update: Node): string => {
   const columns = keyOf(scopes.schema, table ?? { name: '', alias: '' })
   if (scopes.schema.get(table?.name ?? '')?.key === undefined) return columns.join()
   // A text may hold U+0000, where quote() would cut it. Its prefix tells its digits from a number.
-  return `(${columns.map((column) => `iif(typeof(${column})='text','t'||hex(${column}),quote(${column}))`).join("||' '||")})`
+  const texts = columns.map((column) => `iif(typeof(${column})='text','t'||hex(${column}),quote(${column}))`)
+  return `(${chained(texts, "||' '||")})`
 }
 
 /**

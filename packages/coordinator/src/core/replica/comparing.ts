@@ -2,7 +2,7 @@ import type { ReplicaState } from '@dbcluster/protocol'
 import type { HostAnswer } from '../host-questions.js'
 import { onDamage } from './damage.js'
 import { DIFFERS } from './disowned.js'
-import { COMPARE_EVERY_MS, HASHING } from './due-comparisons.js'
+import { COMPARE_EVERY_MS, HASHING, UNCOMPARED_LEVEL } from './due-comparisons.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { keyOf, NEVER, type Report, runOf } from './replica.js'
 
@@ -24,9 +24,15 @@ const HASH_WAIT = { ms: 30_000, times: 3 } as const
 /** Hashes the replica's rows if that is due, and judges it by the hashes of the others. */
 export const compare = (pass: ReconcileContext): boolean => {
   const at = positionOf(pass)
+  const hasFailed = pass.own?.uncompared === true
+  if (hasFailed && (at === undefined || hasEqualChecksums(pass))) {
+    pass.publish({ uncompared: undefined })
+    return true
+  }
   if (at === undefined) return false
   const [own, others] = contentsAt(pass, at)
   const isAwake = pass.replica.phase === 'up'
+  if (hasFailed) return hash(pass, at) || (own !== undefined && judge(pass, own, others))
   // An awake replica may have been damaged since its last hash.
   if (own !== undefined && !(isAwake && pass.integrity.wantsComparison)) return judge(pass, own, others)
   const isWanted = isAwake ? at.index > 0 || pass.integrity.wantsComparison : others.length > 0 || isHashDue(pass)
@@ -39,13 +45,16 @@ export const onHashed = (pass: ReconcileContext, { question, answer, error }: Ho
   const { hashing } = integrity
   if (error !== undefined) pass.log('warn', 'A replica could not be compared with the others', { error: error.message })
   if (question.period !== pass.period || hashing?.index !== question.at.index) return
-  pass.noteIntegrity({ hashing: { ...hashing, againMs: nowMs + HASHING.againMs } })
+  const keepsFailing = error !== undefined && hashing.tries >= HASHING.triesMax
+  const pauseMs = keepsFailing ? HASHING.afterFailureMs : HASHING.againMs
+  pass.noteIntegrity({ hashing: { ...hashing, againMs: nowMs + pauseMs } })
+  if (keepsFailing && pass.context.level >= UNCOMPARED_LEVEL) pass.publish({ uncompared: true })
   if (answer === undefined || positionOf(pass) === undefined) return
   if ('ahead' in answer) return pass.publish({ comparesAt: answer.ahead, content: undefined })
   const waitsUntilMs = nowMs + HASH_WAIT.ms + HASH_WAIT.times * (nowMs - hashing.sinceMs)
   pass.become({ hashedMs: nowMs })
   pass.noteIntegrity({ wantsComparison: false, waitsUntilMs, hashing: { ...hashing, tries: 0, againMs: 0 } })
-  pass.publish({ content: { lastIndex: hashing.index, ...answer } })
+  pass.publish({ content: { lastIndex: hashing.index, ...answer }, uncompared: undefined })
 }
 
 /**
@@ -134,6 +143,12 @@ const isContradicted = (pass: ReconcileContext): boolean => {
   return own !== undefined && same < all.length && same < pass.majority
 }
 
+/** Whether all sleeping replicas have the same bytes, so that no hash is needed. */
+const hasEqualChecksums = (pass: ReconcileContext): boolean => {
+  const all = checksumsOf(pass)
+  return all.length >= pass.placed.length && all.every((one) => one === pass.stopped?.checksum)
+}
+
 const isHashDue = (pass: ReconcileContext): boolean => {
   const { replica, stopped, integrity } = pass
   // The current time instead of that of the stop could make all sleeping replicas hash at once.
@@ -145,7 +160,7 @@ const isHashDue = (pass: ReconcileContext): boolean => {
 const hash = (pass: ReconcileContext, at: Position): boolean => {
   const { hashing } = pass.integrity
   const { tries = 0, againMs = 0 } = hashing?.index === at.index ? hashing : {}
-  if (tries >= HASHING.triesMax || !pass.isDue(againMs)) return false
+  if ((tries >= HASHING.triesMax && !pass.own?.uncompared) || !pass.isDue(againMs)) return false
   pass.noteIntegrity({ hashing: { index: at.index, tries: tries + 1, sinceMs: pass.nowMs, againMs: NEVER } })
   pass.emit({
     type: 'hashContent',

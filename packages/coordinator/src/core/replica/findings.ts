@@ -2,7 +2,7 @@ import type { ReplicaState } from '@dbcluster/protocol'
 
 /** What a node has found out about the files of its replica. It is part of the replica's report. */
 export type Findings = {
-  readonly [K in 'content' | 'comparesAt' | 'damage' | 'differs' | 'disputes' | 'verified']?:
+  readonly [K in 'content' | 'comparesAt' | 'damage' | 'differs' | 'disputes' | 'uncompared' | 'verified']?:
     | ReplicaState[K]
     | undefined
 }
@@ -17,8 +17,16 @@ export const lastingFindings = (
   status: ReplicaState['status'],
 ): Findings => {
   if (before === undefined || before.status === 'lost') return {}
-  const { content, comparesAt, damage, differs, disputes, verified } = before
+  const { content, comparesAt, damage, differs, disputes, uncompared, verified } = before
   if (status === 'lost') return { damage }
   if ((status === 'stopped') !== (before.status === 'stopped')) return {}
-  return { content, comparesAt, damage, differs, verified, disputes: status === 'active' ? undefined : disputes }
+  return {
+    content,
+    comparesAt,
+    damage,
+    differs,
+    uncompared,
+    verified,
+    disputes: status === 'active' ? undefined : disputes,
+  }
 }

@@ -37,15 +37,15 @@ export interface RequestedScrub {
   readonly missing_nodes: readonly string[]
 }
 
-/** A database that has a damaged replica now, or replicas that differ. */
+/** A database that has a damaged replica now, or replicas that differ or cannot be compared. */
 export interface DamagedDatabase {
   /** The full name. */
   readonly database: string
   /**
    * `repairing`: a sound replica replaces the damaged one. `no_majority`: a sound replica is left, and needs a recovery. `no_sound_copy`: the damaged
-   * files are kept. `differing`: the replicas differ, and no majority agrees.
+   * files are kept. `differing`: the replicas differ, and no majority agrees. `uncompared`: the comparison of a replica keeps failing.
    */
-  readonly state: 'repairing' | 'no_majority' | 'no_sound_copy' | 'differing'
+  readonly state: 'repairing' | 'no_majority' | 'no_sound_copy' | 'differing' | 'uncompared'
   /** Peer ids of the nodes with those replicas. */
   readonly nodes: readonly string[]
   /** What is wrong with the first damaged replica. */
