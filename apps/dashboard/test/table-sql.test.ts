@@ -9,12 +9,15 @@ import {
   idOfRow,
   insertRow,
   readTable,
+  type SeenRow,
   type Selection,
   type Statement,
+  seenOnPage,
   selectPage,
   selectRow,
   updateRow,
 } from '../src/pages/database/rows/table-sql.js'
+import { writeRow } from '../src/pages/database/rows/write-row.js'
 import { fromTyped, type Typed } from '../src/pages/database/values.js'
 
 const open = async (schema: string, name = 't') => {
@@ -33,7 +36,11 @@ const open = async (schema: string, name = 't') => {
     return { key, values: all(selectRow(table, key))[0] ?? [] }
   }
   const run = ({ sql, args }: Statement) => file.prepare(sql).run(...args).changes
-  return { file, table, all, page, seen, run }
+  const execute = async (sql: string, args: SqlValue[]) =>
+    sql.startsWith('SELECT') ? { values: all({ sql, args }) } : { rowsAffected: run({ sql, args }) }
+  const database = { execute, transaction: (work: (open: object) => unknown) => work({ execute }) }
+  const write = (row: SeenRow, statement: Statement) => writeRow(database as never, { table, row }, statement)
+  return { file, table, all, page, seen, run, write }
 }
 
 const ALL: Selection = { test: 'contains', text: '', isDescending: false }
@@ -70,6 +77,27 @@ test('a new row that took the rowid of a deleted one is left alone', async () =>
   expect([run(updateRow(table, row, change('w', { kind: 'null', text: '' }))), run(deleteRow(table, row))]).toEqual([
     0, 0,
   ])
+})
+
+test.each([
+  ['a long text', 'hex(zeroblob(40000))', "v || 'x'"],
+  ['a long blob', 'zeroblob(70000)', "CAST(zeroblob(69999) || 'x' AS BLOB)"],
+  ['a text that is not UTF-8', "CAST(x'ff' AS TEXT)", "'theirs'"],
+  ['infinity', '9e999', '1'],
+])("somebody else's change of %s is not overwritten", async (_, first, theirs) => {
+  const { file, table, seen, write } = await open(`CREATE TABLE t (v); INSERT INTO t VALUES (${first}), (${first})`)
+  const rows = [seen(0), seen(1)]
+  file.exec(`UPDATE t SET v = ${theirs} WHERE rowid = 1`)
+  const mine = change('v', { kind: 'text', text: 'mine' })
+  expect(await Promise.all(rows.map((row) => write(row, updateRow(table, row, mine))))).toEqual([0, 1])
+})
+
+test('an edit in a cell leaves a new row alone that differs only in a value that is cut', async () => {
+  const { file, table, page, write } = await open('CREATE TABLE t (v, w); INSERT INTO t VALUES (hex(zeroblob(200)), 0)')
+  const save = (row: SeenRow) => write(row, updateRow(table, row, change('w', { kind: 'null', text: '' })))
+  const old = seenOnPage(table, page()[0] ?? [])
+  file.exec("UPDATE t SET v = 'x' || v")
+  expect([await save(old), await save(seenOnPage(table, page()[0] ?? []))]).toEqual([0, 1])
 })
 
 test('after a column was renamed, old statements fail instead of taking its name for a text', async () => {

@@ -11,6 +11,7 @@ import { openExisting } from '../open.js'
 import { type Typed, toShown, toTyped } from '../values.js'
 import { type Edit, type Sheet, updateOfEdit, withPresentValues } from './cell-update.js'
 import { idOfRow, naturalKind, type PageRow, type TableColumn } from './table-sql.js'
+import { writeRow } from './write-row.js'
 
 /** An edit in progress, and what can be done with it. */
 export interface CellEdit extends Edit {
@@ -49,8 +50,8 @@ export const useCellEdit = (of: DatabaseRef, live: Sheet, onSaved: () => void) =
   const at = table.key.length + table.columns.indexOf(column)
   const present = presentRows?.get(id)?.[at]
   const write = async (): Promise<void> => {
-    const { sql, args } = updateOfEdit(edit, live)
-    const { rowsAffected } = await (await openExisting(session, of)).execute(sql, args)
+    const { sql, args, ...seen } = updateOfEdit(edit, live)
+    const rowsAffected = await writeRow(await openExisting(session, of), seen, { sql, args })
     onSaved()
     if (rowsAffected === 0) {
       setEdit((last) => last && { ...last, isWarned: true })

@@ -3,6 +3,7 @@ import { fromTyped, type Typed } from '../values.js'
 import {
   idOfRow,
   type PageRow,
+  type SeenRow,
   type Statement,
   seenOnPage,
   type TableColumn,
@@ -31,14 +32,17 @@ export interface Edit {
   readonly isWarned?: true
 }
 
-/** The statement that saves an edit. It changes no row if another writer was first. @param live the page as it is now */
-export const updateOfEdit = (edit: Edit, live: Sheet): Statement => {
+/** The statement that saves an edit, and the row that it expects. @param live the page as it is now */
+export const updateOfEdit = (
+  edit: Edit,
+  live: Sheet,
+): Statement & { readonly table: TableInfo; readonly row: SeenRow } => {
   const { id, column, old, typed } = edit
   // A new row that has taken the rowid looks like a changed one. So only the user can accept the present values.
   const { table, rows } = edit.isWarned ? withPresentValues(edit.sheet, live)[0] : edit.sheet
   const row = rows.find((one) => idOfRow(table, one) === id) ?? []
   const seen = seenOnPage(table, row.with(table.key.length + table.columns.indexOf(column), old))
-  return updateRow(table, seen, new Map([[column.name, fromTyped(typed, column.name)]]))
+  return { table, row: seen, ...updateRow(table, seen, new Map([[column.name, fromTyped(typed, column.name)]])) }
 }
 
 /** The rows of a sheet in their positions with the values of `live`, and the rows of `live` by their ids. */

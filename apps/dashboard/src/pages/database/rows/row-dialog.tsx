@@ -20,6 +20,7 @@ import {
   updateRow,
 } from './table-sql.js'
 import { ValueField } from './value-field.js'
+import { writeRow } from './write-row.js'
 
 interface RowDialogProps {
   readonly of: DatabaseRef
@@ -86,8 +87,11 @@ const RowForm = ({
   const [row] = useState(given)
   const [edits, setEdits] = useState<ReadonlyMap<string, Typed>>(new Map())
   const [isDeleting, setDeleting] = useState(false)
-  const send = async ({ sql, args }: Statement, done: string): Promise<void> => {
-    const { rowsAffected } = await (await openExisting(session, of)).execute(sql, args)
+  const send = async (statement: Statement, done: string): Promise<void> => {
+    const database = await openExisting(session, of)
+    const rowsAffected = row
+      ? await writeRow(database, { table, row }, statement)
+      : (await database.execute(statement.sql, statement.args)).rowsAffected
     onChanged()
     if (rowsAffected === 0) {
       throw new Error(

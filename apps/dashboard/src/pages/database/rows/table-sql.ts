@@ -133,7 +133,11 @@ export const idOfRow = ({ key }: TableInfo, row: PageRow): string =>
 export const seenOnPage = ({ key }: TableInfo, row: PageRow): SeenRow => ({
   key: row.slice(0, key.length),
   values: row.slice(key.length).map((value) => (mayBeCut(value) ? undefined : value)),
+  starts: row.slice(key.length),
 })
+
+const startOf = ({ sql }: TableColumn): string =>
+  `iif(length(${sql}) > ${SHOWN_CHARS}, substr(${sql}, 1, ${SHOWN_CHARS + 1}), ${sql})`
 
 /** One page of rows. */
 export const selectPage = (
@@ -142,9 +146,7 @@ export const selectPage = (
   { limit, offset }: { readonly limit: number; readonly offset: number },
 ): Statement => {
   const where = whereOf(table, selection)
-  const starts = table.columns.map(
-    ({ sql }) => `iif(length(${sql}) > ${SHOWN_CHARS}, substr(${sql}, 1, ${SHOWN_CHARS + 1}), ${sql})`,
-  )
+  const starts = table.columns.map(startOf)
   const order = [...(selection.sort ? [selection.sort.sql] : []), ...table.key].map(
     (term) => `${term}${selection.isDescending ? ' DESC' : ''}`,
   )
@@ -162,9 +164,9 @@ export const countRows = (table: TableInfo, selection: Selection): Statement => 
 
 const byKey = (table: TableInfo): readonly string[] => table.key.map((term) => `${term} = ?`)
 
-/** The whole values of one row. */
-export const selectRow = (table: TableInfo, key: readonly SqlValue[]): Statement => ({
-  sql: `SELECT ${table.columns.map(({ sql }) => sql).join(', ')} FROM ${quote(table.name)} WHERE ${byKey(table).join(' AND ')}`,
+/** The whole values of one row, or their starts as on a page. */
+export const selectRow = (table: TableInfo, key: readonly SqlValue[], { onlyStarts = false } = {}): Statement => ({
+  sql: `SELECT ${table.columns.map(onlyStarts ? startOf : ({ sql }) => sql).join(', ')} FROM ${quote(table.name)} WHERE ${byKey(table).join(' AND ')}`,
   args: key,
 })
 
@@ -173,6 +175,8 @@ export interface SeenRow {
   readonly key: readonly SqlValue[]
   /** One for each column; undefined where the user has seen only a part. */
   readonly values: readonly (SqlValue | undefined)[]
+  /** The start of each value, if the user saw the row on a page. */
+  readonly starts?: readonly SqlValue[]
 }
 
 /** New values by the name of their column. */
@@ -181,7 +185,9 @@ export type Changes = ReadonlyMap<string, Bound>
 /** Longer values are not sent back for a comparison. */
 const COMPARED_MAX_LENGTH = 64 * 1024
 
-const isComparable = (value: SqlValue): boolean => {
+/** Whether the statements that change a row compare this value themselves. */
+export const isCompared = (value: SqlValue | undefined): boolean => {
+  if (value === undefined) return false
   // U+FFFD may stand for bytes that are not UTF-8, and would never be equal.
   if (typeof value === 'string') return value.length <= COMPARED_MAX_LENGTH && !value.includes('\ufffd')
   return value instanceof Uint8Array
@@ -196,7 +202,7 @@ const isComparable = (value: SqlValue): boolean => {
 const whereUnchanged = (table: TableInfo, { key, values }: SeenRow): Statement => {
   const compared = table.columns
     .map((column, at) => ({ column, value: values[at] ?? null }))
-    .filter(({ column, value }, at) => values[at] !== undefined && !column.isGenerated && isComparable(value))
+    .filter(({ column }, at) => !column.isGenerated && isCompared(values[at]))
   const terms = [...byKey(table), ...compared.map(({ column }) => `${column.sql} IS ? COLLATE BINARY`)]
   return { sql: ` WHERE ${joined(terms, 'AND')}`, args: [...key, ...compared.map(({ value }) => value)] }
 }
