@@ -167,7 +167,7 @@ test('a repeated migrate that changes nothing still waits for a sign-up from the
   expect(migrated).toContain('team-slow')
 })
 
-test('migrate gives sign-ups some seconds if its key cannot see them', async () => {
+test('migrate gives sign-ups some seconds if it cannot see them, and then fails', async () => {
   listJobs = undefined
   jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'queueMicrotask'] })
   onMigrated = (database) => {
@@ -183,7 +183,7 @@ test('migrate gives sign-ups some seconds if its key cannot see them', async () 
     isOver = true
   })
   while (!isOver) await hurry()
-  expect(await run).toMatchObject({ code: 0, stderr: expect.stringContaining('admin key') })
+  expect(await run).toMatchObject({ code: 1, stderr: expect.stringContaining('may lack the files') })
   expect(migrated).toContain('team-slow')
 })
 

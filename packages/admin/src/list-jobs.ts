@@ -26,12 +26,15 @@ export interface JobListComponents extends Pick<AdminComponents, 'coordinator' |
  * @throws DbClusterError `FORBIDDEN`
  */
 export const listJobs = async (
-  { coordinator, network, jobs }: JobListComponents,
+  node: JobListComponents,
   context: RequestContext,
   operation: JobsOperation,
 ): Promise<JobList> => {
+  const { coordinator, network, jobs } = node
   const { principal, hops } = context
   const { job, state, limit = LIMITS.jobsListedDefault } = operation
+  if (job === undefined && state === 'running' && principal.scope === 'write' && principal.operator !== true)
+    return listCopies(node, context, operation)
   // Listing needs the `admin` scope, because it reveals job ids. With a job's id, any user of the same database can cancel that job.
   if (job === undefined) authorize(principal, 'admin')
   const members = hops > 0 ? [] : (coordinator.roster?.members ?? [])
@@ -45,6 +48,23 @@ export const listJobs = async (
   const own = state === 'running' ? jobs.running() : jobs.all()
   const all = [...own.filter(isWanted).reverse(), ...[...answers.values()].flatMap((list) => list.jobs)]
   return { jobs: all.sort(inListOrder).slice(0, limit), unreachable: others.filter((peerId) => !answers.has(peerId)) }
+}
+
+/** The running jobs that copy a database, without their ids. A migration must wait for them, and needs only the scope `write`. */
+const listCopies = async (
+  node: JobListComponents,
+  context: RequestContext,
+  { limit = LIMITS.jobsListedDefault, ...operation }: JobsOperation,
+): Promise<JobList> => {
+  const { principal } = context
+  const asAdmin = { ...context, principal: { ...principal, scope: 'admin' } } as const
+  const { jobs, unreachable } = await listJobs(node, asAdmin, { ...operation, limit: LIMITS.jobsListed })
+  const copies = jobs.flatMap(({ kind, app, database, source, state, started_at, status: { phase } }) => {
+    if (source === undefined || principal.databases?.includes(source) === false) return []
+    const status = { transfer: '', phase, bytes: null }
+    return { job: '', kind, app, database, source, state, started_at, ended_at: null, status }
+  })
+  return { jobs: copies.slice(0, limit), unreachable }
 }
 
 /** Lists the app's running jobs on all nodes, for internal use. It sets its own deadline, because the caller's request may already have ended. */

@@ -373,6 +373,19 @@ test('a job is hidden from other apps and databases, and only an admin lists ids
   expect(await result({ op: 'jobs', job }, asWriter)).toMatchObject({ jobs: [{ job }] })
 })
 
+test('a writer sees the running copies, without their ids', async () => {
+  const node = startNode('branch')
+  const { ended } = await node.begin()
+  const list = (scope: 'read' | 'write') =>
+    node.result<JobList>({ op: 'jobs', state: 'running' }, { hops: 1, principal: { scope } })
+  const seen = await list('write')
+  expect(seen.jobs).toMatchObject([{ kind: 'branch', database: 'pr', source: 'shop' }])
+  expect(JSON.stringify(seen)).not.toContain(job)
+  await expect(list('read')).rejects.toMatchObject({ code: 'FORBIDDEN' })
+  node.step.resolve()
+  await ended
+})
+
 test('a job whose caller is gone is cancelled with its files, and forgotten after a day', async () => {
   const node = startNode('import')
   let nowMs = 0

@@ -11,7 +11,7 @@ import { withCamelCase } from '../spelling.js'
 
 /** Manages an app's jobs: exports, imports, backups, checks, restores, branches, promotions and purges. A job stays listed for a day after it ends. */
 export interface ClientJobs {
-  /** Lists the running jobs, then the ended jobs, each group with the newest first. Needs an `admin` key. */
+  /** Lists the running jobs, then the ended jobs, each group with the newest first. Needs an `admin` key, except for running copies. */
   list(filter?: Omit<JobFilter, 'job'>, options?: CallOptions): Promise<JobList>
   /** Finds a job by its id. @throws DbClusterError `TRANSFER_NOT_FOUND`; `NODE_UNREACHABLE` if the job may be on a node that is down */
   get(job: string, options?: CallOptions): Promise<JobInfo>

@@ -6,7 +6,7 @@ import type { TransferStatus } from './results/transfer.js'
 export interface JobOperations {
   /**
    * Lists running and recent jobs; the full list needs the scope `admin`, but `read` is enough to look up one job.
-   * Finished jobs are listed for one day.
+   * Finished jobs are listed for one day. With `state=running`, the scope `write` gets the jobs that copy a database, with empty ids.
    */
   jobs: {
     traits: { scope: 'read'; repeatable: true; level: 4; http: 'GET /v1/jobs' }

@@ -22,6 +22,8 @@ const POLL_MS = 250
 const WAIT_MAX_MS = 600_000
 /** How long to wait for possible copies of a template when the jobs cannot be listed. A copy usually takes about a second. */
 const UNSEEN_MS = 10_000
+const UNSEEN =
+  'A node did not list its jobs, so a sign-up there may lack the files. Check the nodes with `dbcluster status`'
 
 /**
  * Migrates the selected databases, templates first. Meanwhile, new databases may still be copied from a template with the old schema.
@@ -30,7 +32,8 @@ const UNSEEN_MS = 10_000
 export const migrateInRounds = async (names: readonly string[], rounds: Rounds): Promise<Run> => {
   const { client, filters, migrate, note } = rounds
   const outcomes = new Map<string, Outcome>()
-  const end = (left: readonly string[], unfinished?: string): Run => ({
+  let unseen: string | undefined
+  const end = (left: readonly string[], unfinished = unseen): Run => ({
     outcomes: [...outcomes.keys()].sort().map((name) => outcomes.get(name) as Outcome),
     notTried: left,
     ...(unfinished && { unfinished }),
@@ -45,7 +48,7 @@ export const migrateInRounds = async (names: readonly string[], rounds: Rounds):
   const isTemplate = await findTemplates(rounds)
   for (let [round, todo] = [1, names]; ; round++) {
     const templates = await work(todo.filter(isTemplate))
-    const unseenUntilMs = templates.length === 0 ? 0 : performance.now() + UNSEEN_MS
+    const unseenUntilMs = performance.now() + UNSEEN_MS
     const changed = new Set([...templates, ...(await work(todo.filter((name) => !isTemplate(name))))])
     const left = todo.filter((name) => !outcomes.has(name))
     // Wait for the jobs that are copying a just-migrated database. A job that started before the migration creates an unmigrated copy.
@@ -53,14 +56,15 @@ export const migrateInRounds = async (names: readonly string[], rounds: Rounds):
     const sources = round === 1 ? new Set(todo) : changed
     if (left.length > 0 || sources.size === 0) return end(left)
     try {
-      const { running, isComplete } = await waitForCopies(rounds, sources)
-      if (running.length > 0) return end(running, `${listed(running)}: still being made from an earlier state`)
-      if (!isComplete && unseenUntilMs > performance.now()) {
-        note(
-          'Waiting some seconds for sign-ups that may have begun. To wait for their end, use an admin key while all nodes are up',
-        )
-        await pause(unseenUntilMs - performance.now())
+      let copies = await waitForCopies(rounds, sources)
+      if (!copies.isComplete && copies.running.length === 0 && templates.length > 0) {
+        note('Waiting some seconds for sign-ups, because a node does not list its jobs')
+        await pause(Math.max(0, unseenUntilMs - performance.now()))
+        copies = await waitForCopies(rounds, sources)
+        if (!copies.isComplete) unseen = UNSEEN
       }
+      const { running } = copies
+      if (running.length > 0) return end(running, `${listed(running)}: still being made from an earlier state`)
       const restored = await findRestored(rounds, [...outcomes.values()], isTemplate)
       todo = (await namesOf(client, filters)).filter((name) => !outcomes.has(name) || restored.has(name))
     } catch (error) {
@@ -136,11 +140,14 @@ const waitForCopies = async (
     const copies = list?.jobs.filter(({ state, source = '' }) => state === 'running' && sources.has(source)) ?? []
     if (awaited === undefined && copies.length > 0)
       note(`Waiting for ${formatCount(copies.length, 'database')} being made`)
-    awaited = awaited?.filter(({ job }) => copies.some((one) => one.job === job)) ?? copies
+    awaited = awaited?.filter((job) => copies.some((one) => isSameJob(one, job))) ?? copies
     if (awaited.length === 0 || performance.now() > untilMs)
       return { running: awaited.map(({ database }) => database), isComplete: list?.unreachable.length === 0 }
     await pause(POLL_MS)
   }
 }
+
+/** Only an admin gets the ids of jobs. */
+const isSameJob = (a: JobInfo, b: JobInfo): boolean => a.database === b.database && a.started_at === b.started_at
 
 const pause = (delayMs: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, delayMs))
