@@ -248,6 +248,18 @@ test.each(NODES)('the file of a replica that lacks a write is never read: %s', a
   expect(found).not.toContain('old')
 })
 
+test('a sleeper is read again if the statement uses the time there, also through a view', async () => {
+  sleep('a', fileWith("CREATE VIEW t AS SELECT date('now') > '2020' AS v"))
+  sleep('b', fileWith("CREATE VIEW t AS SELECT 1 AS v; CREATE VIEW unused AS SELECT date('now')"))
+  const next = consumer()
+  expect([await next(), await next()]).toEqual([['a created 1', 'b created 1'], ['a changed 1']])
+
+  const feed = databases.changes({})
+  for await (const _ of feed);
+  const direct = consumer({ since: feed.positions, statement: 'SELECT unixepoch() > 0' })
+  expect(await direct()).toEqual(['a changed 1', 'b changed 1'])
+})
+
 test('a consumer that has read a run to its end skips the sleeper, also after a run without a write', async () => {
   const [path, next] = [holding('x'), consumer()]
   sleep('a', path)

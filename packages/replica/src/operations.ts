@@ -86,9 +86,10 @@ export class Operations {
       (await read({ reader, limits, deadline }, lease, reads)) ?? (fallback && readThroughRqlited(fallback, reads))
     const done = await this.#scheduler.take(callerOf(principal), deadline)
     try {
-      const answer = (): Promise<unknown> => answerRead(source, { operation, statements, limits })
+      const given = { operation, statements, limits }
       const since = operation.op === 'query' ? operation.since : undefined
-      return await (since === undefined ? answer() : readSince(this.#components, { record, lease, since }, answer))
+      if (since === undefined) return await answerRead(source, given)
+      return await readSince(this.#components, { record, lease, since }, { source, request: given })
     } catch (error) {
       throw readFailure(error, deadline)
     } finally {

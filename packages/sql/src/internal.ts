@@ -14,5 +14,6 @@ export {
   usesPool,
 } from './determinism/pool.js'
 export { preparedStatement } from './determinism/prepared-statement.js'
+export { usesTime } from './determinism/uses-time.js'
 export { UUID_FUNCTIONS } from './determinism/volatile-names.js'
 export { canonicalTables, isSystemTable, plannerWithin, schemaCheckOf, type TableKinds } from './narrow.js'

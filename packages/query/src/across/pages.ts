@@ -14,6 +14,7 @@ import {
 } from '@dbcluster/protocol'
 import { isStatementFailure } from '@dbcluster/protocol/internal'
 import { changeBetween, checkPosition, checkStatements, isOfLife, withoutState } from '@dbcluster/replica'
+import { usesTime } from '@dbcluster/sql/internal'
 import type { AcrossComponents } from './components.js'
 import { findEnded, showsEnd } from './ended.js'
 import type { Outcome } from './outcome.js'
@@ -50,6 +51,8 @@ const readPage = async (serving: Serving, request: Request): Promise<Page> => {
   const { after, limit = LIMITS.databasesPerPage } = request
   const reading = readingOf(node, request)
   const known = positionsOf(context.principal.app, request)
+  // The positions may stem from another statement, or from none.
+  if (reading.usesTime) for (const [name, position] of known) known.set(name, withoutState(position))
   const { records, total } = await select(serving, request)
   // The shares are read without the credential, so it must be valid for exactly these records.
   checkLife(context.principal, (name) => node.coordinator.record(name))
@@ -69,15 +72,15 @@ const readPage = async (serving: Serving, request: Request): Promise<Page> => {
   }
 }
 
-const readingOf = (node: AcrossComponents, request: Request): Reading => {
+const readingOf = (node: AcrossComponents, request: Request): Reading & { readonly usesTime: boolean } => {
   const timeoutMs = request.databaseTimeoutMs
-  if (request.op === 'changes') return { statement: undefined, consistency: 'weak', timeoutMs }
+  if (request.op === 'changes') return { statement: undefined, consistency: 'weak', timeoutMs, usesTime: false }
   const { sql, args } = request.statement
   const statement = { sql, ...(args && { args }), ...(request.types && { types: true }) }
-  checkStatements(node, { op: 'query', database: '', statement })
+  const { statements } = checkStatements(node, { op: 'query', database: '', statement })
   // Stale rows could move the caller's position backwards.
   const consistency = request.consistency === 'none' ? 'weak' : (request.consistency ?? 'weak')
-  return { statement, consistency, timeoutMs }
+  return { statement, consistency, timeoutMs, usesTime: statements.some((one) => usesTime(one)) }
 }
 
 /** The caller's positions within the range, by internal name. */

@@ -59,6 +59,8 @@ export const liveQueryOf = (operation: WatchOperation, lineage: string, planner:
       consistency,
       json: 'arrays',
       peek: true,
+      // The position of the result shows whether it holds until the next write.
+      since: '',
     },
   }
 }

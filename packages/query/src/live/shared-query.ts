@@ -1,13 +1,17 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { Deadline, type LruMap } from '@dbcluster/base'
 import { type DbClusterError, LIMITS, toDbClusterError, type WatchChange } from '@dbcluster/protocol'
-import type { RequestContext } from '@dbcluster/replica'
+import { type ReadSince, type RequestContext, withoutState } from '@dbcluster/replica'
 import type { LiveQuery, Peek } from './live-query.js'
 
 /** A query runs at most ten times a second. */
 const RUN_INTERVAL_MS = 100
 /** After a slow run, a query rests as long as it has run, up to this time. Constant writes would otherwise keep a reader busy. */
 const REST_MAX_MS = 1_000
+/** A query that uses the time runs again this long after its last run, also without a write. */
+const REFRESH_MS = 1_000
+
+type Rows = Required<ReadSince<WatchChange['result']>>
 
 /** One request that waits for another result. */
 export interface Waiter {
@@ -27,6 +31,8 @@ export interface LastRun {
   readonly nextAtMs: number
   readonly id?: string
   readonly version?: string
+  /** When the result needs another run even at this version. Absent: never. */
+  readonly untilMs?: number
 }
 
 /** What the queries of one database work with. */
@@ -51,6 +57,7 @@ export class SharedQuery {
   readonly #components: SharedQueryComponents
   #isRunning = false
   #deadline: Deadline | undefined
+  #refresh: NodeJS.Timeout | undefined
 
   constructor(query: LiveQuery, components: SharedQueryComponents) {
     this.#query = query
@@ -65,6 +72,7 @@ export class SharedQuery {
   remove(waiter: Waiter): void {
     if (!this.waiters.delete(waiter) || this.waiters.size > 0) return
     this.#deadline?.cancel()
+    this.#cancelRefresh()
     if (!this.#isRunning) this.#components.onUnused(this.#query.key)
   }
 
@@ -79,9 +87,25 @@ export class SharedQuery {
   #confirm(waiter: Waiter, version: string | undefined): boolean {
     const last = this.#components.lastRuns.get(this.#query.key)
     if (version === undefined || last?.version !== version || last.id !== waiter.seen) return false
+    if (last.untilMs !== undefined) {
+      const leftMs = last.untilMs - performance.now()
+      if (leftMs <= 0) return false
+      this.#refresh ??= setTimeout(() => this.#onRefreshDue(), leftMs)
+    }
     waiter.confirmedFor = version
     if (waiter.isDue) waiter.end()
     return true
+  }
+
+  #onRefreshDue(): void {
+    this.#refresh = undefined
+    for (const waiter of this.waiters) waiter.confirmedFor = undefined
+    this.#start()
+  }
+
+  #cancelRefresh(): void {
+    clearTimeout(this.#refresh)
+    this.#refresh = undefined
   }
 
   #needsRun(): boolean {
@@ -122,9 +146,11 @@ export class SharedQuery {
     const deadline = new Deadline(LIMITS.queryTimeoutMs)
     this.#deadline = deadline
     try {
-      const result = (await peek({ ...first.context, deadline }, read)).result as WatchChange['result']
+      const { position, result } = (await peek({ ...first.context, deadline }, read)).result as Rows
       const change = { id: idOf(result), result }
-      const last = { id: change.id, version, nextAtMs: nextAtMs() }
+      const until = position === withoutState(position) && { untilMs: performance.now() + REFRESH_MS }
+      const last = { id: change.id, version, nextAtMs: nextAtMs(), ...until }
+      this.#cancelRefresh()
       lastRuns.set(key, last)
       // A feed continues under a new key after each result. The new key inherits the earliest time of the next run.
       const next = keyAfter(change.id)

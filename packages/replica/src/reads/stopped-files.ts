@@ -6,8 +6,8 @@ import { mayReadAsleep } from '../integrity.js'
 import { leaseOnStopped } from '../leases/sleeping-file.js'
 import { changeBetween, positionOf } from '../positions.js'
 import { answerRead, type ReadRequest } from './answer-read.js'
-import { read } from './read.js'
-import type { ReadSince } from './read-since.js'
+import { type ReadSource, read } from './read.js'
+import { dependsOnlyOnData, type ReadSince, readViews } from './read-since.js'
 
 /** A sleeping replica of this node. */
 export interface Sleeper {
@@ -23,6 +23,8 @@ export class StoppedFiles {
   readonly #components: DatabaseComponents
   /** The data version of each file that was read. A file keeps it for as long as its stop record holds. */
   readonly #versions = new WeakMap<StopRecord, number>()
+  /** Each read opens the file again, so a file without views is asked for them only once. */
+  readonly #withoutViews = new WeakSet<StopRecord>()
 
   constructor(components: DatabaseComponents) {
     this.#components = components
@@ -62,10 +64,18 @@ export class StoppedFiles {
     }
     const held = { released, file: { isImmutable, isReadOnce: true, ...lease.file } }
     const context = { reader, deadline, limits: request.limits }
-    const result = await answerRead((reads) => read(context, held, reads), request).catch((error: unknown) => {
+    const source: ReadSource = (reads) => read(context, held, reads)
+    const result = await answerRead(source, request).catch((error: unknown) => {
       if (!released.aborted) throw error
     })
-    return result === undefined || released.aborted ? undefined : { position, result: result as JsonRows | RowsResult }
+    if (result === undefined) return undefined
+    const views = this.#withoutViews.has(stopped) ? [] : await readViews(source)
+    if (released.aborted) return undefined
+    if (views?.length === 0) this.#withoutViews.add(stopped)
+    return {
+      position: dependsOnlyOnData(request, views) ? position : positionOf(record, undefined),
+      result: result as JsonRows | RowsResult,
+    }
   }
 
   #readVersion({ record, stopped }: Sleeper): number | undefined {
