@@ -6,7 +6,7 @@ export declare const USER_KEYED: readonly string[]
 /** The options that set fields of each operation. */
 export interface Options {
   readonly execute: {
-    /** Requests with this key are applied once within an hour, so they can be repeated after any error. At most 256 characters. */
+    /** Requests with this key are applied once within a day, so they can be repeated after any error. At most 256 characters. */
     readonly idempotencyKey?: string | boolean | undefined
   }
   readonly query: {
@@ -19,7 +19,7 @@ export interface Options {
   readonly transaction: {
     /** False: foreign keys are off, as the rebuild of a table needs it. No statement may then return rows. @default true */
     readonly foreignKeys?: boolean | undefined
-    /** Requests with this key are applied once within an hour, so they can be repeated after any error. At most 256 characters. */
+    /** Requests with this key are applied once within a day, so they can be repeated after any error. At most 256 characters. */
     readonly idempotencyKey?: string | boolean | undefined
   }
   readonly interact: {

@@ -647,7 +647,7 @@ export const DECLARED = {
           required: ["sql"],
           additionalProperties: false,
         },
-        idempotencyKey: { type: "string", minLength: 1, maxLength: 256, description: "Requests with this key are applied once within an hour, so they can be repeated after any error." },
+        idempotencyKey: { type: "string", minLength: 1, maxLength: 256, description: "Requests with this key are applied once within a day, so they can be repeated after any error." },
       },
       required: ["database", "statement"],
       additionalProperties: false,
@@ -726,7 +726,7 @@ export const DECLARED = {
           minItems: 1,
         },
         foreignKeys: { type: "boolean", default: true, description: "False: foreign keys are off, as the rebuild of a table needs it. No statement may then return rows." },
-        idempotencyKey: { type: "string", minLength: 1, maxLength: 256, description: "Requests with this key are applied once within an hour, so they can be repeated after any error." },
+        idempotencyKey: { type: "string", minLength: 1, maxLength: 256, description: "Requests with this key are applied once within a day, so they can be repeated after any error." },
       },
       required: ["database", "statements"],
       additionalProperties: false,
@@ -1438,7 +1438,7 @@ export const DECLARED = {
   },
   jobs: {
     summary: "Lists running and recent jobs; the full list needs the scope `admin`, but `read` is enough to look up one job",
-    description: "Finished jobs are listed for one day.",
+    description: "Finished jobs are listed for one day. With `state=running`, the scope `write` gets the jobs that copy a database, with empty ids.",
     input: {
       type: "object",
       properties: {

@@ -79,7 +79,9 @@ export const LIMITS = {
   /** An idempotency key. */
   idempotencyKeyChars: 256,
   /** How long a database remembers an idempotency key. */
-  idempotencyKeyMs: 3_600_000,
+  idempotencyKeyMs: 24 * 3_600_000,
+  /** The idempotency keys of a database with a `max_size` may take this much besides, or that size if it is larger. */
+  idempotencyKeysBytes: 64 * 1024 * 1024,
   /** Live queries that wait at one node. One app gets half at most. */
   streamsPerNode: 10_000,
   /** Unanswered requests of one peer on a libp2p protocol of live queries. The limit of streams comes first. */

@@ -1,5 +1,5 @@
 import { actorOf, MetadataTable } from '@dbcluster/metadata'
-import type { RowsResult, SettingValues } from '@dbcluster/protocol'
+import { LIMITS, type RowsResult, type SettingValues } from '@dbcluster/protocol'
 import { startReplica, type TestReplica } from '@dbcluster/query/test-rqlited'
 import { createWorld, HERE, recordOf, type World } from '@dbcluster/query/test-world'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, jest, test } from '@jest/globals'
@@ -162,6 +162,23 @@ test.each<[SettingValues, string]>([
   await expect(execute(sql, `${key} new`)).rejects.toMatchObject({ code })
 })
 
+test('a database with a size limit refuses further keys when they have used up their room', async () => {
+  const sql = 'INSERT INTO t (n) VALUES (1)'
+  await execute(sql, key)
+  const filler = `INSERT INTO _dbcluster_keys VALUES (x'00', x'00', 9e15, zeroblob(300000))`
+  await rqlited.replica.client.execute([{ sql: filler }])
+  jest.replaceProperty(LIMITS as { idempotencyKeysBytes: number }, 'idempotencyKeysBytes', 1)
+  set({ max_size: 200_000 })
+  await expect(execute(sql, `${key} new`)).rejects.toMatchObject({
+    code: 'DATABASE_FULL',
+    message: expect.stringContaining('idempotency keys'),
+  })
+  expect(await execute(sql, key)).toMatchObject({ replayed: true })
+  expect(await execute(sql)).toEqual(counts(1, 2))
+  await rqlited.replica.client.execute([{ sql: "UPDATE _dbcluster_keys SET expires_at = 1 WHERE id = x'00'" }])
+  expect(await execute(sql, `${key} new`)).toEqual(counts(1, 3))
+})
+
 test('no catalog shows the table of the keys, and no statement changes it', async () => {
   await execute('INSERT INTO t (n) VALUES (1)', key)
   for (const list of ['sqlite_master', 'pragma_table_list'])
@@ -199,6 +216,9 @@ test('keys expire by the time that a majority has reached, and writes have the t
   const insert = "INSERT INTO t (name) VALUES (date('now'))"
   await execute(insert, key)
   expect(await rows('SELECT name, n FROM t')).toEqual([['2001-01-01', '2001-01-01']])
+  times.nowMs += dayMs - 1
+  times.reachedMs = times.nowMs
+  expect(await execute(insert, key)).toMatchObject({ replayed: true })
   times.nowMs += 40 * dayMs
   await execute('UPDATE t SET n = 0', `${key} of another write`)
   expect(await execute(insert, key)).toMatchObject({ replayed: true })

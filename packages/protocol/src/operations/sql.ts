@@ -140,7 +140,7 @@ type ManyStatements = { scope: 'write'; readersToo: true; leader: true; creates:
 type TransactionName = string
 
 /**
- * Requests with this key are applied once within an hour, so they can be repeated after any error.
+ * Requests with this key are applied once within a day, so they can be repeated after any error.
  * @minLength 1 @maxLength LIMITS.idempotencyKeyChars @level 4 @form key
  */
 type IdempotencyKey = string

@@ -1,6 +1,7 @@
 import { compareCanonical, howToChange } from '@dbcluster/metadata'
 import { type DatabaseRecord, DbClusterError, formatSize, splitInternalName } from '@dbcluster/protocol'
 import { HIDDEN_TABLES, isRead, KEYS_TABLE, type StatementPlan, type TemporaryChange } from '@dbcluster/sql'
+import { KeyRoom } from './key-room.js'
 
 /*
  * This module enforces a database's size limit. It adds a query to the write's transaction, and that query fails if the database is too large.
@@ -42,6 +43,7 @@ interface Limited {
 
 /** Computes and caches a database's {@link SizeLimit}. A database that exceeds its limit is measured again before each write. */
 export class SizeWatch {
+  readonly keys = new KeyRoom()
   #known: { readonly limit: SizeLimit; readonly basis: unknown } | undefined
 
   async limitOf(

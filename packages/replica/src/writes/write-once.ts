@@ -1,11 +1,12 @@
 import { DbClusterError, toDbClusterError, valuesOf, type WriteResult } from '@dbcluster/protocol'
 import { hasNoEffect, isRead, KEYS_TABLE } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
+import { keyBytesQuery } from '../entries/key-room.js'
 import { findKey, storedCounts } from '../entries/key-table.js'
 import type { RequestKey } from '../entries/request-key.js'
 import type { Execution } from '../execution.js'
 import { mayRetry, readFailure } from '../failures.js'
-import { readAtLeader } from '../lookups/read-for-write.js'
+import { readAtLeader, readForWrite } from '../lookups/read-for-write.js'
 import type { Program } from '../program.js'
 import { firstFailure, type StatementOutcome } from '../results.js'
 import { runProgram } from './run-program.js'
@@ -24,6 +25,10 @@ interface Written {
 export const writeOnce = async (execution: Execution, program: Program): Promise<Written> => {
   let outcomes: readonly StatementOutcome[]
   try {
+    const { key } = program
+    const { sizeLimit, database } = execution
+    if (key !== undefined && sizeLimit !== undefined)
+      await database.size.keys.take(key.count, sizeLimit.limitBytes, () => measureKeys(execution, key))
     outcomes = await runProgram(execution, program)
   } catch (error) {
     return (await replay(execution, program, toDbClusterError(error))) ?? Promise.reject(error)
@@ -31,6 +36,17 @@ export const writeOnce = async (execution: Execution, program: Program): Promise
   const failure = firstFailure(outcomes)
   return (failure && (await replay(execution, program, failure.error))) ?? { outcomes, isReplayed: false }
 }
+
+const measureKeys = async (execution: Execution, { reachedMs }: RequestKey): Promise<number> => {
+  try {
+    return Number((await readForWrite(execution, { sql: keyBytesQuery(reachedMs), params: [] })).rows[0]?.[0])
+  } catch (error) {
+    if (lacksKeyTable(toDbClusterError(error))) return 0
+    throw readFailure(error, execution.deadline)
+  }
+}
+
+const lacksKeyTable = ({ message }: DbClusterError): boolean => message.includes(`no such table: ${KEYS_TABLE}`)
 
 /**
  * Returns the stored row counts of an earlier request with the same idempotency key. Called after a write has failed with `error`.
@@ -59,7 +75,7 @@ const lookUp = async (execution: Execution, key: RequestKey): Promise<readonly W
   const [outcome] = await readAtLeader(execution, 'strong', { statements: [findKey(key)], stopsAtFailure: true })
   if (outcome === undefined) throw new DbClusterError('INTERNAL', 'a read has no result')
   if ('error' in outcome) {
-    if (outcome.error.message.includes(`no such table: ${KEYS_TABLE}`)) return undefined
+    if (lacksKeyTable(outcome.error)) return undefined
     throw outcome.error
   }
   const [row] = valuesOf(outcome).rows
