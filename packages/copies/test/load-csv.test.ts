@@ -26,6 +26,46 @@ const GERMAN = 'id;name;price\r\n1;Zoë;1234,5\r\n2;"€, ""x""";0,25\r\n'
 const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le')
 const windows = (text: string): Buffer => Buffer.from(text.replace('€', '\x80'), 'latin1')
 
+describe('a guessed type merges no values that differ', () => {
+  const column = (values: readonly string[]) => load(`name;n\n${values.map((value) => `a;${value}\n`).join('')}`)
+
+  test.each([
+    [['1.1', '1.2', '1.10'], '"1.1" in the column "n" would be the same number as "1.10"'],
+    [['250.00', '3', '250.0'], 'the same number'],
+    [['250', '250.0'], 'the same number'],
+    [['1,10', '1,1'], 'the same number'],
+    [['1000.5', '1.0005e3'], 'the same number'],
+    [['20240315.123456781', '20240315.123456782'], 'would change as a number'],
+    [['0.1', '0.10000000000000001'], 'the same number'],
+    [['9007199254740993.0', '1.5'], 'would change as a number'],
+    [['2024.09', '2024.10'], 'looks like a year and a month'],
+  ])('%j stay texts', (values, note) => {
+    const { rows, notes } = column(values)
+    expect([rows.map(([, value]) => value), notes]).toEqual([values, expect.stringContaining(note)])
+  })
+
+  test.each([
+    [['1.50', '3.00', '4.10', '1.50']],
+    [['3.0', '2.25', '1e-05', '0.30000000000000004']],
+    [['10', '12.50', '12.50', '9.9']],
+    [['0.00', '-0.00', '.50', '0.50']],
+    [['2024.10', '19.99']],
+  ])('%j become numbers', (values) => {
+    expect(column(values).rows.map(([, value]) => Math.abs(value as number))).toEqual(
+      values.map((one) => Math.abs(+one)),
+    )
+    expect(column(values).schema).toContain('"n" REAL')
+  })
+
+  test('also where only texts have quotes, but an integer and a REAL of an export stay apart', () => {
+    const { rows } = load('"name","section","any"\r\n"a",1.1,1\r\n"b",1.10,1.0\r\n')
+    expect(rows).toEqual([
+      ['a', '1.1', 1n],
+      ['b', '1.10', 1],
+    ])
+  })
+})
+
 describe('the same table', () => {
   test.each<[string, string | Uint8Array, string]>([
     ['clean', CLEAN, ''],

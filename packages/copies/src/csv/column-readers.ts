@@ -10,6 +10,7 @@ import {
   TRUTH,
 } from './column-survey.js'
 import type { TableColumn } from './find-header.js'
+import type { Merge } from './find-merges.js'
 import { type DecimalMark, MARKS, numberValue, readNumber } from './numbers.js'
 
 /** How the fields of one column become values. */
@@ -40,17 +41,19 @@ export interface SurveyedColumn {
 }
 
 /** Chooses the type of a new column. It is a number only if that damages none of its values. */
-export const readerOfNew = (column: SurveyedColumn, file: FileTraits): ColumnReader => {
-  const { numbers, texts, blobs, first, forms, readings } = column.survey
-  if (file.quotesTexts && (forms.has('hex') || !forms.has('digits'))) return exportedReader(column, file, false)
+export const readerOfNew = (column: SurveyedColumn, file: FileTraits, merge: Merge | undefined): ColumnReader => {
+  const { numbers, months, texts, blobs, first, forms, readings } = column.survey
   const asText = (sample: Sample | undefined, why: string): ColumnReader => {
     if (sample !== undefined) file.onNote(`${about(column, sample)} ${why}, so the column is TEXT`)
     return textReader(column, file, 'TEXT')
   }
+  if (merge !== undefined) return asText(merge.sample, merge.why)
+  if (file.quotesTexts && (forms.has('hex') || !forms.has('digits'))) return exportedReader(column, file, false)
   if (first.value === undefined) return textReader(column, { ...file, hasNulls: true }, 'TEXT')
   if (blobs > 0) return textReader(column, file, numbers + texts === 0 ? 'BLOB' : '')
   if (numbers === 0 || texts > 0) return asText(numbers >= texts ? first.text : undefined, 'is not a number')
   if (first.code !== undefined) return asText(first.code, 'would change as a number')
+  if (months === numbers && file.decimal === undefined) return asText(first.value, 'looks like a year and a month')
   const mark = markOf(column.survey, file)
   if (mark === undefined) return asText(undecided(column.survey, file), 'has no certain decimal mark (--decimal)')
   const { fraction, grouped } = readings[mark]
@@ -58,6 +61,12 @@ export const readerOfNew = (column: SurveyedColumn, file: FileTraits): ColumnRea
   if (grouped !== undefined && fraction === undefined && file.decimal === undefined)
     return asText(grouped, 'may be a number with thousands, or not (--decimal)')
   return numberReader(column, file, { mark, type: fraction === undefined ? 'INTEGER' : 'REAL' })
+}
+
+/** The decimal mark of a new column whose fields may become numbers. */
+export const markOfNew = ({ survey }: SurveyedColumn, file: FileTraits): DecimalMark | undefined => {
+  if (file.quotesTexts) return '.'
+  return survey.texts + survey.blobs > 0 || survey.first.code !== undefined ? undefined : markOf(survey, file)
 }
 
 const INTEGER_TYPE = /^(?:UNSIGNED )?(?:BIG ?|SMALL|TINY|MEDIUM)?INT(?:EGER|\d+)?\b|^NUM|^DEC|MONEY/i

@@ -1,4 +1,5 @@
 import { type DecimalMark, fitsInteger, isCode, MARKS, readNumber } from './numbers.js'
+import { Spellings } from './spellings.js'
 
 /** A value that a message can point to. */
 export interface Sample {
@@ -15,6 +16,7 @@ interface Reading {
   /** The first number with separators between its thousands. */
   grouped: Sample | undefined
   sum: number
+  readonly spellings: Spellings
 }
 
 /** How MySQL, PostgreSQL and R write NULL. Among texts, these are texts. */
@@ -33,12 +35,22 @@ const SMALL_INTEGER = /^(?:0|-?[1-9]\d{0,14})$/
 /** Differences that a reader of the text does not see: spaces around it, no-break spaces, and accents as characters of their own. */
 const INVISIBLE = /^\s|\s$|\u00a0|[a-z][\u0300-\u036f]/i
 
-const reading = (): Reading => ({ misfit: undefined, fraction: undefined, grouped: undefined, sum: 0 })
+/** As `2024.10`, which a REAL would show as `2024.1`. */
+const MONTH = /^(?:19|20)\d\d\.(?:0[1-9]|1[0-2])$/
+/** The spellings of numbers that the columns of a file keep together, for each decimal mark. */
+const SPELLINGS_MAX = 500_000
+
+const reading = (columnCount: number): Reading => ({
+  ...{ misfit: undefined, fraction: undefined, grouped: undefined, sum: 0 },
+  spellings: new Spellings(SPELLINGS_MAX / columnCount),
+})
 
 /** What one column of a file holds. All values are seen before the first one is converted, because the last one may decide the type. */
 export class ColumnSurvey {
-  readonly readings: Readonly<Record<DecimalMark, Reading>> = { '.': reading(), ',': reading() }
+  readonly readings: Readonly<Record<DecimalMark, Reading>>
   numbers = 0
+  /** The numbers that look like a year and a month. */
+  months = 0
   texts = 0
   blobs = 0
   /** The first sample of each kind. */
@@ -68,6 +80,11 @@ export class ColumnSurvey {
     'quoted' | 'quotedEmpty' | 'integer' | 'real' | 'literal' | 'hex' | 'digits' | 'notHex' | 'bare'
   >()
 
+  /** @param columnCount of its file */
+  constructor(columnCount: number) {
+    this.readings = { '.': reading(columnCount), ',': reading(columnCount) }
+  }
+
   add(field: string, isQuoted: boolean, line: number): void {
     this.#addForm(field, isQuoted)
     const text = field.trim()
@@ -78,7 +95,10 @@ export class ColumnSurvey {
     this.first.value ??= { line, text }
     if (SMALL_INTEGER.test(text)) {
       this.numbers += 1
-      for (const mark of MARKS) this.readings[mark].sum += Number(text)
+      for (const mark of MARKS) {
+        this.readings[mark].sum += Number(text)
+        this.readings[mark].spellings.addInteger()
+      }
     } else if (MISSING.test(text)) this.first.missing ??= { line, text }
     else if (!isQuoted && BLOB_LITERAL.test(text)) this.blobs += 1
     else if (!this.#addNumber({ line, text })) {
@@ -109,11 +129,13 @@ export class ColumnSurvey {
     for (const mark of MARKS) {
       const [read, found] = [mark === '.' ? point : comma, this.readings[mark]]
       if (read === undefined) found.misfit ??= sample
+      else found.spellings.add(read)
       if (read?.isWhole === false) found.fraction ??= sample
       if (read?.isGrouped === true) found.grouped ??= sample
       found.sum += Number(read?.plain ?? 0)
     }
     const { first } = this
+    if (MONTH.test(text)) this.months += 1
     if (point !== undefined && comma !== undefined && point.plain !== comma.plain) first.ambiguous ??= sample
     if (/^\d[.,]\d{1,5}E\+1[1-9]$/.test(text)) first.shortened ??= sample
     if (!isCode(text, number)) return true

@@ -51,4 +51,19 @@ export const numberValue = ({ plain, isWhole }: WrittenNumber): bigint | number 
 export const isCode = (text: string, { plain, isWhole }: WrittenNumber): boolean =>
   /^-?0\d|^\+[\d ]+$|^\d+e\d+$|\.$/i.test(text) ||
   plain.replace(/e.*|^[-0.]+|\./gi, '').length > (isWhole ? 15 : 17) ||
-  !Number.isFinite(Number(plain))
+  !Number.isFinite(Number(plain)) ||
+  losesDigits(plain)
+
+/** A REAL keeps each number with so many digits. */
+export const SAFE_DIGITS = 15
+
+/** The digits of a number, without the zeros around them. */
+export const digitsOf = (plain: string): string => plain.replace(/e.*|^[-0.]+|\./gi, '').replace(/0+$/, '')
+
+/** Whether a REAL gives other digits back. A program that writes a REAL uses its shortest form, or rounds it. */
+const losesDigits = (plain: string): boolean => {
+  const digits = plain.length > SAFE_DIGITS ? digitsOf(plain) : ''
+  if (digits.length <= SAFE_DIGITS) return false
+  const real = Number(plain)
+  return digits !== digitsOf(String(real)) && digits !== digitsOf(real.toPrecision(digits.length))
+}

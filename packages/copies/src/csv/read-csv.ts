@@ -5,9 +5,10 @@ import { findEncoding } from '../text/find-encoding.js'
 import { refuseForeignFile } from '../text/foreign-file.js'
 import { lineError, shown } from '../text/line-error.js'
 import { specialSpaceIn } from '../text/special-space.js'
-import { type FileTraits, readerOfExisting, readerOfNew } from './column-readers.js'
+import { type FileTraits, markOfNew, readerOfExisting, readerOfNew } from './column-readers.js'
 import type { CsvInit } from './find-dialect.js'
 import type { Header } from './find-header.js'
+import { findMerges } from './find-merges.js'
 import { locateRows } from './locate-rows.js'
 import { type DecimalMark, MARKS } from './numbers.js'
 import { type CsvRecord, type Dialect, recordsOf } from './records.js'
@@ -47,10 +48,17 @@ export const readCsv = (path: string, init: CsvInit): CsvTable => {
   const { isExport, ...file } = traitsOf(survey, { header, dialect, init })
   if (into === undefined && !file.quotesTexts) refuseUnitsRow(survey, header)
   const unguard = isExport && source.start === 3 ? withoutApostrophe : (field: string) => field
-  const columns = namedColumns(survey, header, init).flatMap((column) => {
+  const named = namedColumns(survey, header, init)
+  const guessed = (into === undefined ? named : []).flatMap((column) => {
+    const mark = markOfNew(column, file)
+    return mark === undefined ? [] : [{ ...column, mark }]
+  })
+  const merges = findMerges(records, guessed, { isTyped: file.quotesTexts, totalsLine: survey.totalsLine })
+  const columns = named.flatMap((column) => {
     const target = into?.columns.find(({ name }) => name === column.name)
     if (target?.isGenerated === true) return []
-    const reader = target === undefined ? readerOfNew(column, file) : readerOfExisting(column, target, file)
+    const reader =
+      target === undefined ? readerOfNew(column, file, merges.get(column.at)) : readerOfExisting(column, target, file)
     return [{ ...column, ...reader, name: unguard(column.name), hasEmpty: column.survey.first.empty !== undefined }]
   })
   // An export writes a row of NULLs as a spreadsheet writes an empty row.

@@ -33,7 +33,7 @@ export const repeatsHeader = ({ fields }: CsvRecord, { record }: Header): boolea
 
 /** Checks the number of fields in each row, and finds out what the columns hold. @throws DbClusterError `FILE_INVALID` */
 export const surveyRows = (records: Iterable<CsvRecord>, header: Header, onNote: OnNote): Survey => {
-  const columns = header.names.map(() => new ColumnSurvey())
+  const columns = header.names.map(() => new ColumnSurvey(header.names.length))
   let rows = 0
   let [firstRow, last]: (CsvRecord | undefined)[] = []
   let [emptyRowLine, repeatedLine]: (number | undefined)[] = []
