@@ -43,6 +43,22 @@ describe('a snapshot that failed', () => {
     expect(hasOpenSnapshot(directoryOf(one))).toBe(false)
   })
 
+  test('because a failed write has left pages in the WAL is taken whole at once, so the replica sleeps in order', async () => {
+    const one = await alone(NO_LOOKS)
+    const run = async (sql: string): Promise<unknown> => (await clientOf(one).execute([{ sql }]))[0]?.error
+    await run('CREATE TABLE large (id INTEGER PRIMARY KEY, a CHECK (a IS NOT NULL))')
+    await run(
+      'WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 8000) INSERT INTO large SELECT i, zeroblob(500) FROM n',
+    )
+    await table(one)
+    await takeSnapshot({ directory: directoryOf(one), client: clientOf(one), capabilities: binary.capabilities })
+    await write(one, 1)
+    expect(await run('UPDATE large SET a = iif(id < 8000, zeroblob(501), NULL)')).toBeDefined()
+    const lastIndex = (await one.host.view(NAME))?.lastLogIndex ?? 0
+    expect(await one.host.sleep(NAME, { run: 1, lastIndex })).toMatchObject({ lastIndex })
+    expect(hasOpenSnapshot(directoryOf(one))).toBe(false)
+  })
+
   test('stays known after it is synced, if it cannot be undone', async () => {
     const directory = directoryOf(await alone(NO_LOOKS))
     await writeMark(directory, undefined)

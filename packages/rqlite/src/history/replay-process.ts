@@ -8,11 +8,12 @@ import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
 import { raftTls } from '../client/raft-tls.js'
 import { createRqliteClient, type RqliteClient } from '../client/rqlite-client.js'
-import { fileRefusalIn } from '../internals/error-texts.js'
+import { fileRefusalIn, needsWholeSnapshot } from '../internals/error-texts.js'
 import { completeFirstSnapshot, FIRST_SNAPSHOT } from '../internals/first-snapshot.js'
 import { hostAndPort } from '../internals/raft-peer.js'
 import { appendEntries, isAppended, RAFT } from '../internals/raft-wire.js'
 import { lastLogLines, replicaFiles } from '../internals/replica-files.js'
+import { requireWholeSnapshot } from '../internals/snapshot-files.js'
 import { createSystemClock } from '../process/clock.js'
 import { launch } from '../process/launch.js'
 import { lookAgainMs } from '../process/look-again.js'
@@ -168,7 +169,12 @@ export class ReplayProcess {
 
   async #snapshot(): Promise<void> {
     await this.#init.checkDisk()
-    await this.#client.snapshot({ trailingEntries: 1, signal: this.#signal })
+    const take = (): Promise<void> => this.#client.snapshot({ trailingEntries: 1, signal: this.#signal })
+    await take().catch(async (error: unknown) => {
+      if (!needsWholeSnapshot(error)) throw error
+      await requireWholeSnapshot(this.#spec.directory)
+      await take()
+    })
     this.#sinceSnapshot = { entries: 0, commandBytes: 0 }
   }
 

@@ -52,6 +52,12 @@ export const isInfiniteResult = (text: string): boolean => /unsupported value: [
 export const isNothingToSnapshot = (text: string): boolean =>
   /nothing new to snapshot|no WAL data available for snapshot/.test(text)
 
+/**
+ * Whether rqlite has refused an incremental snapshot because its WAL ends without a commit. A large write that fails leaves such pages,
+ * and a replay of the log leaves them again. Only a full snapshot empties the WAL.
+ */
+export const needsWholeSnapshot = (error: unknown): boolean => /open transaction at end of WAL file/.test(String(error))
+
 /** Whether rqlited's log says that another program has one of its ports. */
 export const logSaysPortsTaken = (log: string): boolean => log.includes('address already in use')
 

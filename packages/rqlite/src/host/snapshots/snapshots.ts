@@ -1,6 +1,7 @@
 import type { Logger } from '@dbcluster/protocol'
 import type { RqliteCapabilities } from '../../binary/capabilities.js'
 import type { RqliteClient } from '../../client/rqlite-client.js'
+import { needsWholeSnapshot } from '../../internals/error-texts.js'
 import { LiveRaftLog } from '../../internals/live-raft-log.js'
 import { hasConfigurationAfter } from '../../internals/raft-log.js'
 import type { RaftView } from '../../internals/raft-view.js'
@@ -157,11 +158,15 @@ export class Snapshots {
       const budget = await this.#budget(name, directory)
       const trailingEntries = budget.heldEntries + Math.min(budget.trailingEntries, entriesMax)
       const of = { directory, client, capabilities, trailingEntries, prove }
-      await checkRoomForSnapshot(directory, roomFloorBytes).catch(async (error: unknown) => {
-        if ((await readMark(directory))?.wayBack !== undefined) onStuck?.(name)
-        throw error
-      })
-      await this.#takeEndingReads(of)
+      const take = async (): Promise<void> => {
+        await checkRoomForSnapshot(directory, roomFloorBytes).catch(async (error: unknown) => {
+          if ((await readMark(directory))?.wayBack !== undefined) onStuck?.(name)
+          throw error
+        })
+        await this.#takeEndingReads(of)
+      }
+      // The mark of the refused snapshot makes the second one a full snapshot.
+      await take().catch((error: unknown) => (needsWholeSnapshot(error) ? take() : Promise.reject(error)))
       // If rqlite skipped the incremental snapshot, take a full one, which it never skips.
       // A dummy write would also force a snapshot, but writes are impossible on a follower or while the database falls asleep.
       if (await hasSkippedVoters(directory, view)) await this.#takeEndingReads({ ...of, isWhole: true })
