@@ -385,7 +385,10 @@ export interface Options {
     /** Whether the new database is woken at once. With `false`, it sleeps until its first write, and can be read meanwhile. That is much cheaper. @default true */
     readonly wake?: boolean | undefined
   }
-  readonly promote: {}
+  readonly promote: {
+    /** Replaces it even if it may have writes that the copy lacks. @default false */
+    readonly force?: boolean | undefined
+  }
   readonly networkStatus: {}
 }
 

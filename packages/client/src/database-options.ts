@@ -34,6 +34,9 @@ export interface HistoryOptions extends CallOptions, OptionsOf<'history'> {}
 /** Settings of a branch. Without `at` and `before`, it has what the database holds now. */
 export interface BranchOptions extends BackupOptions, OptionsOf<'branch'> {}
 
+/** Settings of a promotion. */
+export interface PromoteOptions extends BackupOptions, OptionsOf<'promote'> {}
+
 // Statements are frequent, so the names of their options are collected only once.
 export const QUERY_OPTIONS: OptionNames<QueryOptions> = optionNames('query', CALL_OPTIONS)
 export const WRITE_OPTIONS: OptionNames<WriteOptions> = optionNames('execute', CALL_OPTIONS)

@@ -18,6 +18,7 @@ import {
   type ExportOptions,
   type HistoryOptions,
   type PeekOptions,
+  type PromoteOptions,
   QUERY_OPTIONS,
   type QueryOptions,
   TRANSACTION_OPTIONS,
@@ -277,9 +278,10 @@ export class Database {
 
   /**
    * Replaces the database `target` with what this one holds now. The target keeps its limits and labels. Takes an `admin` key.
-   * @throws DbClusterError `DATABASE_NOT_FOUND`, `DATABASE_PROTECTED`, `DATABASE_READ_ONLY`, `DATABASE_FULL`
+   * @throws DbClusterError `CONFLICT` without `force`, if the target may have writes that this database lacks;
+   * `DATABASE_NOT_FOUND`, `DATABASE_PROTECTED`, `DATABASE_READ_ONLY`, `DATABASE_FULL`
    */
-  async promote(target: string, options?: BackupOptions): Promise<JobStatus> {
+  async promote(target: string, options?: PromoteOptions): Promise<JobStatus> {
     return follow(this.#caller, { op: 'promote', database: this.name, as: checkDatabaseName(target) }, options)
   }
 

@@ -86,6 +86,7 @@ export type {
   ExportOptions,
   HistoryOptions,
   PeekOptions,
+  PromoteOptions,
   QueryOptions,
   TransactionOptions,
   UsageOptions,

@@ -1742,6 +1742,7 @@ export const DECLARED = {
         job: { type: "string", pattern: "^[0-9a-f]{32}$", title: "32 random hex digits", description: "The same id gives the same job, so the request can be retried. Default: the node chooses one." },
         repeated: { type: "boolean", description: "An earlier request with this id may have begun the job. While a node is silent, a failure is then `OUTCOME_UNKNOWN`." },
         as: { type: "string", maxLength: 256, description: "The database that is replaced." },
+        force: { type: "boolean", default: false, description: "Replaces it even if it may have writes that the copy lacks." },
       },
       required: ["database", "as"],
       additionalProperties: false,

@@ -149,7 +149,7 @@ test.each<[Name, string, Partial<Situation>, string | number]>([
     { target: prod({}, { seed: 'a'.repeat(32) }), seenGeneration: 0 },
     'CONFLICT',
   ],
-  ['restore --replace', 'after a request has created the name', { target: prod(), seenGeneration: 0 }, 1],
+  ['restore --replace', 'after a request has created the name', { target: prod(), seenGeneration: 0 }, 'empty'],
   ['import', 'beyond the quota', { quota: full }, 'QUOTA_EXCEEDED'],
   ['import --replace', 'at the quota', { quota: full, target: prod() }, 1],
   ['import', 'above the limit of the node', { source: large, maxSizeBytes: 100 }, 'FULL'],

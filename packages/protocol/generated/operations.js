@@ -65,6 +65,7 @@ export const TRAITS = {
   shipHistory: { scope: "admin", repeatable: true, level: 3 },
   branch: { scope: "read", level: 3, http: "POST /v1/transfers/branch" },
   promote: { scope: "admin", level: 4, http: "POST /v1/transfers/promote" },
+  fence: { scope: "admin", repeatable: true, level: 7 },
   networkStatus: { scope: "read", repeatable: true, http: "GET /v1/network/status" },
   inventory: { scope: "operator", repeatable: true },
   invite: { scope: "operator", level: 4, audit: "invite" },
@@ -324,7 +325,8 @@ export const FIELDS = {
     labels: { option: true, form: "ifSet", level: 4 },
     wake: { option: true, form: "ifFalse", level: 5 },
   },
-  promote: { database: { form: "name" }, job: { level: 4 }, repeated: { level: 4 }, as: { form: "name" } },
+  promote: { database: { form: "name" }, job: { level: 4 }, repeated: { level: 4 }, as: { form: "name" }, force: { option: true, form: "ifTrue", level: 7 } },
+  fence: { database: { form: "name" } },
   networkStatus: {},
   inventory: {
     prefix: { level: 3 },

@@ -415,6 +415,16 @@ export const SCHEMAS = {
     repeated: Type.Optional(Type.Boolean()),
     digest: Type.Optional(Type.String({ pattern: "^[0-9a-f]{32}$" })),
     as: Type.String({ maxLength: 256 }),
+    force: Type.Optional(Type.Boolean()),
+  }, { additionalProperties: false }),
+  fence: Type.Object({
+    op: Type.Literal("fence"),
+    database: Type.String({ maxLength: 256 }),
+    job: Type.String({ pattern: "^[0-9a-f]{32}$" }),
+    clusterId: Type.String({ pattern: "^[0-9a-f]{32}$" }),
+    step: Type.Union([Type.Literal("hold"), Type.Literal("close"), Type.Literal("recall"), Type.Literal("release")]),
+    successor: Type.Optional(Type.Integer({ minimum: 1, maximum: 9007199254740991 })),
+    away: Type.Optional(Type.Array(Type.String({ maxLength: 256 }), { maxItems: 15 })),
   }, { additionalProperties: false }),
   networkStatus: Type.Object({ op: Type.Literal("networkStatus") }, { additionalProperties: false }),
   inventory: Type.Object({

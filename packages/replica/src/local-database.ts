@@ -8,6 +8,7 @@ import type { SentWrites } from './entries/sent-writes.js'
 import { SizeWatch } from './entries/size-limit.js'
 import type { Layout } from './entries/write-units.js'
 import { writeFailure } from './failures.js'
+import { Fence } from './fence.js'
 import { mayReadAsleep } from './integrity.js'
 import { type LeaseHolder, LeaseHolders } from './leases/lease-holders.js'
 import { type HeldLease, LEASE_MS, type ReadLease } from './leases/read-lease.js'
@@ -52,6 +53,7 @@ export class LocalDatabase {
   readonly queue: WriteQueue
   /** The time of the network. Writes take their time from it, because SQL can delete rows by their age. */
   readonly time: DatabaseComponents['time']
+  readonly fence: Fence
   readonly changes = new Changes()
   readonly schema = new SchemaCache()
   readonly size = new SizeWatch()
@@ -80,6 +82,7 @@ export class LocalDatabase {
     this.#notebook = notebook
     this.time = components.time
     this.leases = new ReplicaLeases(components, name, leases)
+    this.fence = new Fence(components.coordinator, name)
     this.queue = new WriteQueue(this, commits)
     this.#processes = new LeaseHolders(this.path)
   }
@@ -169,14 +172,21 @@ export class LocalDatabase {
       const replica = this.requireRunning()
       await this.leases.beforeCommit(replica, deadline)
       deadline.check()
-      checkWritable(this.#components.coordinator.database(this.name))
-      const results = await this.#send(replica, statements, options).catch(async (error: DbClusterError) => {
+      const record = this.#components.coordinator.database(this.name)
+      checkWritable(record)
+      this.fence.check(record)
+      this.fence.passing += 1
+      try {
+        const results = await this.#send(replica, statements, options)
+        if (!isRolledBack(results, options)) await this.leases.afterCommit(replica, deadline)
+        return results
+      } catch (error) {
         // `RESULT_TOO_LARGE` tells the client that the write was applied. Every such acknowledgement requires a valid writer's lease.
-        if (error.code === 'RESULT_TOO_LARGE') await this.leases.afterCommit(replica, deadline)
+        if ((error as DbClusterError).code === 'RESULT_TOO_LARGE') await this.leases.afterCommit(replica, deadline)
         throw error
-      })
-      if (!isRolledBack(results, options)) await this.leases.afterCommit(replica, deadline)
-      return results
+      } finally {
+        this.fence.passing -= 1
+      }
     })
   }
 

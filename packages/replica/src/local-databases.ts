@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { monotonicMs } from '@dbcluster/base'
 import { settingsOf } from '@dbcluster/metadata'
-import type { DatabaseRecord, HistoryRecord, LogEntry } from '@dbcluster/protocol'
+import type { DatabaseRecord, HistoryRecord, LeasePacket, LogEntry } from '@dbcluster/protocol'
 import type { DatabaseComponents } from './components.js'
 import { Notebook } from './entries/notebook.js'
 import type { RunningReplica } from './leases/running-replica.js'
@@ -78,6 +78,14 @@ export class LocalDatabases {
    */
   annotate(_name: string, entries: readonly LogEntry[]): Promise<readonly HistoryRecord[]> {
     return this.#notebook.annotate(entries)
+  }
+
+  /** Takes a packet of the lease protocol, without the requests that could lead to a write past a fence. */
+  receive(peerId: string, { run, messages }: LeasePacket): void {
+    const allowed = messages.filter(
+      (one) => one.type !== 'request' || this.#entries.get(one.name)?.database.fence.shutsOut(peerId) !== true,
+    )
+    this.leases.receive(peerId, { run, messages: allowed })
   }
 
   /** Ends the leases that a metadata change has made invalid. All leases end if the database was deleted, replaced or recovered. */

@@ -57,6 +57,7 @@ export interface CallerRequests {
    * @param about.seed 32 hex characters. All requests with the same id, on any node, create and return one database
    * @param about.bytes the size of the file
    * @param about.ifEmpty replace a database only after `sealSeed`, but then even if it is protected
+   * @param about.isFenced replace a database only after `sealSeed`, which is due when all new replicas have the file
    * @param about.replacesUpTo the last generation that may be replaced, or 0 for none. A later one gives `CONFLICT`. Default: any
    * @param about.foreignKeys default: the configuration of this node
    * @param about.settings the initial settings of the database
@@ -69,6 +70,7 @@ export interface CallerRequests {
       readonly seed: string
       readonly bytes: number
       readonly replacesUpTo?: number
+      readonly isFenced?: boolean
       readonly wake?: boolean | undefined
       readonly isChecked?: boolean | undefined
     } & Partial<
@@ -89,13 +91,15 @@ export interface CallerRequests {
       >,
   ): EnsuredDatabase
   /**
-   * Waits until a `seed` request with `ifEmpty` needs the existing database sealed. The caller then seals the database and
+   * Waits until a `seed` request with `ifEmpty` or `isFenced` needs the existing database sealed. The caller then seals the database and
    * repeats this request, or cancels the seed. `due` is undefined when the `seed` request has ended.
    * @param about.sealed the new generation for which the caller has sealed the database; 0 in the first request
    */
   sealSeed(about: Named & { readonly seed: string; readonly sealed: number }): { readonly due: DueSeal | undefined }
   /** Withdraws the request `seed` with this file. That request then fails with `CANCELLED`, unless the final vote has begun. */
   cancelSeed(about: Named & { readonly seed: string }): object
+  /** Begins to decide the proposed successor of a database, unless a live node is still at work on it. */
+  closeAbandoned(about: Named): object
   /**
    * Deletes a database. Errors: `DATABASE_NOT_FOUND`, `DATABASE_PROTECTED`. Without a majority, the error is `TIMEOUT` if nothing
    * has changed, and `OUTCOME_UNKNOWN` if the database may still be deleted.

@@ -216,6 +216,10 @@ const REQUESTS: { readonly [K in CallerRequest['kind']]: RequestHandler<K> } = {
     creations.of(name)?.cancel(seed)
     context.emit({ type: 'answer', askId, result: { ok: true } })
   },
+  closeAbandoned: ({ context, creations }, askId, { name }) => {
+    creations.close(name)
+    context.emit({ type: 'answer', askId, result: { ok: true } })
+  },
   delete: ({ endings }, askId, request) => endings.ask(askId, request),
   hibernate: inSteps(hibernating),
   proveAsleep: onProofAsked,

@@ -10,6 +10,7 @@ const MAY_GO_ON: Readonly<Record<CallerRequest['kind'], boolean>> = {
   seed: true,
   sealSeed: false,
   cancelSeed: false,
+  closeAbandoned: false,
   delete: true,
   hibernate: false,
   proveAsleep: false,

@@ -5,8 +5,10 @@
 import { dataVersionOf } from '@dbcluster/admin'
 import { type BranchPoint, branchPointsOf, stemsFromEarlier } from '@dbcluster/metadata/internal'
 import {
+  DbClusterError,
   type Decree,
   internalName,
+  LIMITS,
   lifeOf,
   type OperationResults,
   parsePosition,
@@ -14,15 +16,12 @@ import {
 } from '@dbcluster/protocol'
 import { BRANCH_POINTS_MAX } from '@dbcluster/protocol/internal'
 import type { RequestContext } from '@dbcluster/replica'
-import { runOwn, type TargetComponents } from './empty-target.js'
+import { isKnownEmpty, runOwn, TARGET_WAITS_MS, type TargetComponents } from './empty-target.js'
 import type { InstallRequest } from './plan.js'
 import type { Fetched, Source } from './sources/source.js'
 
 type Names = Readonly<Record<'branch' | 'original', string>>
 type Found = Pick<SchemaDiff, 'original_changed' | 'original_deleted'>
-
-/** A promotion may be the repair of an unavailable original, so it waits only this long for it. */
-const PROMOTION_WAITS_MS = 5_000
 
 /** What the decree of a new database keeps of the databases that its file has come from. */
 export const nextBranchPoints = async (
@@ -77,26 +76,40 @@ export const checkOriginal = async (
   return { original_changed: version !== point.dataVersion }
 }
 
-/** Adds to the report of a promotion whether it replaces later writes. It checks after the copy, which may take long. */
-export const withChangeOfOriginal =
+/**
+ * Refuses a promotion that may drop writes to its target, unless it is forced. The target is fenced already, so the answer lasts.
+ * @throws DbClusterError `CONFLICT`; as a peek does
+ */
+export const unlessOriginalChanged =
   (
     node: TargetComponents,
     context: RequestContext,
-    { source, branch, original }: Names & { readonly source: Source },
+    { source, force, ...names }: Names & { readonly source: Source; readonly force: boolean },
   ): Source =>
   async (to, job) => {
+    const timeoutMs = force ? TARGET_WAITS_MS : LIMITS.queryTimeoutMs
+    const checking = checkOriginal(node, context, { ...names, timeoutMs })
+    const { original_changed } = await (force ? checking.catch((): Found => ({})) : checking)
+    const record = node.coordinator.database(internalName(context.principal.app, names.original))
+    if (!force && original_changed !== false && record !== undefined)
+      if (!(await isKnownEmpty(node, context, { database: names.original, record })))
+        throw wouldDropWrites(names, original_changed)
     const fetched = await source(to, job)
-    const since = `since the branch ${branch} was made`
-    const noteOn = ({ original_deleted }: Found): string =>
-      original_deleted
-        ? `${branch} stems from an earlier database named ${original}, and has replaced the data of another one. A restore can bring that back`
-        : `the original had changed ${since}. Those writes were not merged; a restore can bring them back`
-    const more = await checkOriginal(node, context, { branch, original, timeoutMs: PROMOTION_WAITS_MS }).then(
-      (found) => ({
-        ...(found.original_changed !== undefined && { original_changed: found.original_changed }),
-        ...(found.original_changed && { notes: [noteOn(found)] }),
-      }),
-      () => ({ notes: [`the original could not be read, so it may have changed ${since}`] }),
-    )
-    return { ...fetched, report: { ...fetched.report, ...more } }
+    if (original_changed === undefined) return fetched
+    const note = `the original had changed since the branch ${names.branch} was made. Those writes were not merged; a restore can bring them back`
+    return {
+      ...fetched,
+      report: { ...fetched.report, original_changed, ...(original_changed && force && { notes: [note] }) },
+    }
   }
+
+const wouldDropWrites = ({ branch, original }: Names, isCertain: boolean | undefined): DbClusterError =>
+  new DbClusterError(
+    'CONFLICT',
+    isCertain
+      ? `${original} has changed since the branch ${branch} was made, and a promotion would drop those writes`
+      : `nothing shows that ${branch} has all writes to ${original}, so a promotion may drop some`,
+    {
+      hint: `nothing has changed. Make a new branch of ${original}, and repeat your changes there. Or drop the writes: force=true, --force`,
+    },
+  )

@@ -55,13 +55,41 @@ export const seedIfEmpty = async (
     signal,
   }: Pick<Target, 'database'> & { readonly request: CallerRequest<'seed'>; readonly signal: AbortSignal },
 ): Promise<void> => {
-  signal.throwIfAborted()
   // Drop the generation limit `replacesUpTo`: an empty database may be replaced however new it is. A mere query may have just created it.
   const { replacesUpTo: _, ...wanted } = request
+  // Block new tables in the old database, because the replacement would destroy them.
+  await seedAfterSeal(
+    node,
+    { ...wanted, ifEmpty: true },
+    { signal, seal: (due) => sealEmpty(node, context, { database, ...due }) },
+  )
+}
+
+/** The coordinator's request to seal a database for the generation that is to replace it. */
+interface Due {
+  readonly record: DatabaseRecord
+  readonly generation: number
+  readonly isFinal: boolean
+}
+
+/**
+ * Like {@link seedDatabase}, but calls `seal` whenever the coordinator asks for it. The final vote waits for that call.
+ * @throws DbClusterError the error of `seal`, which cancels the request
+ */
+export const seedAfterSeal = async (
+  node: Pick<TargetComponents, 'coordinator'>,
+  request: CallerRequest<'seed'>,
+  { signal, seal }: { readonly signal: AbortSignal; readonly seal: (due: Due) => Promise<void> },
+): Promise<void> => {
+  signal.throwIfAborted()
+  const { name, seed } = request
+  const sealWhenDue = async (sealed: number): Promise<void> => {
+    const { due } = await node.coordinator.ask({ kind: 'sealSeed', name, seed, sealed })
+    if (due !== undefined) await seal(due).then(() => sealWhenDue(due.generation))
+  }
   const unsealed = new AbortController()
-  const seeded = seedDatabase(node, { ...wanted, ifEmpty: true }, AbortSignal.any([signal, unsealed.signal]))
-  // Block new tables in the old database, because the replacement would destroy them. If blocking fails, cancel the `seed` request.
-  void sealWhenDue(node, context, { database, request }).catch((error: unknown) => unsealed.abort(error))
+  const seeded = seedDatabase(node, request, AbortSignal.any([signal, unsealed.signal]))
+  void sealWhenDue(0).catch((error: unknown) => unsealed.abort(error))
   try {
     await seeded
   } catch (error) {
@@ -90,29 +118,23 @@ export const seedDatabase = async (
   }
 }
 
-/** Blocks new tables in the existing database whenever the coordinator asks. @throws DbClusterError `CONFLICT` if a table already exists */
-const sealWhenDue = async (
+/** Blocks new tables in the existing database. @throws DbClusterError `CONFLICT` if a table already exists */
+const sealEmpty = async (
   node: TargetComponents,
   context: RequestContext,
-  { database, request: { name, seed } }: Pick<Target, 'database'> & { readonly request: CallerRequest<'seed'> },
+  { database, record, generation, isFinal }: Target & Due,
 ): Promise<void> => {
-  for (let sealed = 0; ; ) {
-    const { due } = await node.coordinator.ask({ kind: 'sealSeed', name, seed, sealed })
-    if (due === undefined) return
-    const { record, generation, isFinal } = due
-    const statements = isFinal ? [...SEAL_STATEMENTS] : [ASSERT_EMPTY, { sql: `PRAGMA ${SEAL_PRAGMA} = ${generation}` }]
-    try {
-      await runOwn(node, context, { record, operation: { op: 'transaction', database, statements } })
-    } catch (thrown) {
-      const { code, message } = toDbClusterError(thrown)
-      if (code === 'ASSERTION_FAILED') throw notEmpty(database)
-      if (code !== 'OUTCOME_UNKNOWN') throw thrown
-      throw new DbClusterError('DATABASE_UNAVAILABLE', `could not confirm that ${database} is empty: ${message}`, {
-        hint: 'the file was not used: send it again',
-        cause: thrown,
-      })
-    }
-    sealed = generation
+  const statements = isFinal ? [...SEAL_STATEMENTS] : [ASSERT_EMPTY, { sql: `PRAGMA ${SEAL_PRAGMA} = ${generation}` }]
+  try {
+    await runOwn(node, context, { record, operation: { op: 'transaction', database, statements } })
+  } catch (thrown) {
+    const { code, message } = toDbClusterError(thrown)
+    if (code === 'ASSERTION_FAILED') throw notEmpty(database)
+    if (code !== 'OUTCOME_UNKNOWN') throw thrown
+    throw new DbClusterError('DATABASE_UNAVAILABLE', `could not confirm that ${database} is empty: ${message}`, {
+      hint: 'the file was not used: send it again',
+      cause: thrown,
+    })
   }
 }
 

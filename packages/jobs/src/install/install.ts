@@ -32,9 +32,11 @@ import { awaitDecision, INSTALLED, seedOf } from './outcome.js'
 import { type InstallPlan, type InstallRequest, planInstall, type Situation } from './plan.js'
 import { type SeedSchema, type SeedSchemaComponents, seedSchema } from './seed-schema.js'
 import type { Fetched, Source } from './sources/source.js'
+import { type FenceComponents, TargetFence } from './target-fence.js'
 
 /** What an {@link Install} needs from the node. */
 export type InstallComponents = UnreservedComponents &
+  FenceComponents &
   JobListComponents &
   SeedSchemaComponents &
   Pick<AdminComponents, 'admission' | 'backups' | 'copies' | 'maxSizeBytes' | 'nowMs' | 'replicas' | 'seedsDirectory'>
@@ -54,6 +56,7 @@ export class Install {
   readonly #seenGeneration: number
   /** A copy of the present has this generation of its source, or a later one. */
   readonly #sourceGeneration: number
+  #fence: TargetFence | undefined
 
   /** @throws DbClusterError `INVALID_NAME` */
   constructor(node: InstallComponents, context: RequestContext, request: InstallRequest) {
@@ -87,8 +90,12 @@ export class Install {
     const subject = { app: this.#context.principal.app, job: job.id, database: this.#request.target }
     const seed = withNetwork(seedOf(subject), fromNetwork)
     const file = join(seedsDirectory, `${seed}.sqlite`)
+    const [request, record] = [this.#request, coordinator.database(this.#name)]
+    if (request.replace && record?.decree.generation === this.#seenGeneration)
+      this.#fence = new TargetFence(this.#node, this.#context, { request, record, job: job.id })
     let result = INSTALLED
     try {
+      await this.#fence?.raise()
       await mkdir(seedsDirectory, { recursive: true, mode: 0o700 })
       const fetched = await source(file, job)
       const { settings: stored, generation = this.#sourceGeneration } = fetched
@@ -110,7 +117,7 @@ export class Install {
       if (!isUndecided && (await awaitDecision(coordinator, subject, job.stopping))) return result
       throw error
     } finally {
-      await rm(file, { force: true })
+      await Promise.all([this.#fence?.lift(), rm(file, { force: true })])
     }
   }
 
@@ -157,7 +164,9 @@ export class Install {
     const make = async (onBegun?: () => void): Promise<readonly string[]> => {
       if (replaces === 'empty')
         await seedIfEmpty(this.#node, this.#context, { database: this.#request.target, request, signal })
-      else await seedDatabase(this.#node, { ...request, replacesUpTo: replaces }, signal)
+      else
+        await (this.#fence?.replace(request, signal) ??
+          seedDatabase(this.#node, { ...request, replacesUpTo: 0 }, signal))
       onBegun?.()
       return [...(await this.#reindex(computedIndexes)), ...(await this.#set(later))]
     }

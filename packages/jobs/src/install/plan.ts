@@ -24,6 +24,8 @@ export interface InstallRequest {
   readonly source?: string
   /** Whether the install may replace a database that has tables. */
   readonly replace: boolean
+  /** Whether a promotion may replace writes that its source lacks. @default false */
+  readonly force?: boolean | undefined
   /** Whether the new database is woken. @default true */
   readonly wake?: boolean | undefined
   /** The time at which a new branch expires. */
@@ -144,15 +146,18 @@ const planCreation = (situation: Situation): InstallPlan['replaces'] => {
   return mayFill(situation) ? 'empty' : 0
 }
 
-const planReplacement = ({ request, caller, seenGeneration }: Situation, target: DatabaseRecord): number => {
+const planReplacement = (
+  { request, caller, seenGeneration }: Situation,
+  target: DatabaseRecord,
+): InstallPlan['replaces'] => {
   const { generation, seed } = target.decree
   authorize(caller, OPERATIONS.delete.scope, request.target)
   checkUnprotected(target)
   checkWritable(target)
-  // Apps may keep querying during a restore. If the target was missing, such a query creates it, and the job may still replace it.
-  const isCreatedByRequest = seenGeneration === 0 && seed === undefined
+  // If the target was missing, a query may create it during the job. No fence guards that one, so only one without tables is replaced.
+  if (seenGeneration === 0 && seed === undefined) return 'empty'
   // Any other change of generation is a conflict: someone has created or replaced the target during the job.
-  if (generation !== seenGeneration && !isCreatedByRequest) throw changedMeanwhile(request)
+  if (generation !== seenGeneration) throw changedMeanwhile(request)
   return generation
 }
 

@@ -3,7 +3,7 @@ import { authorize } from '@dbcluster/auth'
 import { settingValuesOf } from '@dbcluster/metadata'
 import { DbClusterError, internalName, OPERATIONS, type TransferStatus } from '@dbcluster/protocol'
 import { damageError, type RequestContext } from '@dbcluster/replica'
-import { withChangeOfOriginal } from '../install/branch-point.js'
+import { unlessOriginalChanged } from '../install/branch-point.js'
 import { isKnownEmpty } from '../install/empty-target.js'
 import { readFirstSettings } from '../install/first-settings.js'
 import { Install, type InstallComponents } from '../install/install.js'
@@ -95,13 +95,13 @@ export const branch = async (
 export const promote = async (
   node: InstallComponents & PresentComponents,
   context: RequestContext,
-  { start, database, as }: JobOrder<'promote'>,
+  { start, database, as, force = false }: JobOrder<'promote'>,
 ): Promise<TransferStatus> => {
   checkOtherName({ database, as }, `${database} cannot take its own place`)
-  const install = new Install(node, context, { kind: 'promote', source: database, target: as, replace: true })
+  const install = new Install(node, context, { kind: 'promote', source: database, target: as, replace: true, force })
   await install.check()
   return fromPresent(node, context, { database }, (source) =>
-    install.start(withChangeOfOriginal(node, context, { source, branch: database, original: as }), start),
+    install.start(unlessOriginalChanged(node, context, { source, branch: database, original: as, force }), start),
   )
 }
 

@@ -6,6 +6,7 @@ import type {
   Flag,
   OnDatabase,
   Position,
+  RandomId,
   ShortText,
   TimeMs,
   Wake,
@@ -70,8 +71,25 @@ export interface HistoryOperations {
     input: JobInput & {
       /** The database that is replaced. */
       as: DatabaseName
+      /** Replaces it even if it may have writes that the copy lacks. @default false @level 7 @form ifTrue */
+      force?: boolean
     }
     output: TransferStatus
+  }
+
+  /** Between nodes: a job stops the writes to the database that it replaces. */
+  fence: {
+    traits: { scope: 'admin'; repeatable: true; level: 7 }
+    input: OnDatabase & {
+      job: RandomId
+      clusterId: RandomId
+      step: 'hold' | 'close' | 'recall' | 'release'
+      /** Of `close`: the proposed generation. @minimum 1 @maximum Number.MAX_SAFE_INTEGER */
+      successor?: number
+      /** Of `close`: the nodes that may not know of it. @maxItems LIMITS.replicationFactor */
+      away?: readonly ShortText[]
+    }
+    output: object
   }
 }
 

@@ -30,7 +30,15 @@ import {
   whoami,
 } from '@dbcluster/admin'
 import { authorize, checkLife } from '@dbcluster/auth'
-import { beginJob, checkUnreserved, previewErasure, previewRestore, serveJob, signUp } from '@dbcluster/jobs'
+import {
+  answerFence,
+  beginJob,
+  checkUnreserved,
+  previewErasure,
+  previewRestore,
+  serveJob,
+  signUp,
+} from '@dbcluster/jobs'
 import {
   DbClusterError,
   internalName,
@@ -221,6 +229,7 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   ),
   branch: (node, context, operation) => node.creations.run(context, operation.as, () => job(node, context, operation)),
   promote: job,
+  fence: timed(answerFence),
 
   // Credentials.
   whoami: timed((_node, { principal }) => whoami(principal)),

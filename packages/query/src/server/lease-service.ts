@@ -47,7 +47,7 @@ export const createLeaseService = (
       } catch (error) {
         return logger.warn('Ignored an invalid message from another node', { from, error: String(error) })
       }
-      databases.leases.receive(from, packet)
+      databases.receive(from, packet)
     },
     onRecordChanged: (record) => {
       if (record.kind === 'database') {

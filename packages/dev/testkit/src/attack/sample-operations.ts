@@ -48,6 +48,7 @@ export const sampleOperations = (
   purgeHistory: { op: 'purgeHistory', database },
   shipHistory: { op: 'shipHistory', database },
   branch: { op: 'branch', database, as: 'branched' },
+  fence: { op: 'fence', database, job: 'a'.repeat(32), clusterId: 'c'.repeat(32), step: 'release' },
   promote: { op: 'promote', database, as: 'attacked' },
   previewRestore: { op: 'previewRestore', database },
   jobs: { op: 'jobs', job: '0'.repeat(32) },
