@@ -151,6 +151,7 @@ withChromium('the history and branches in the dashboard, over real nodes', () =>
     await tab.shows('Nothing is merged')
     expect(await tab.button('Promote').isDisabled()).toBe(true)
     await tab.fill('Type shop to confirm', 'shop')
+    await tab.page.getByLabel('Drop the writes to shop').check()
     await tab.check('promote')
     await tab.button('Promote').click()
     await tab.shows('shop holds the rows of pr-17')

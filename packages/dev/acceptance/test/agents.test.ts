@@ -168,7 +168,10 @@ test('a promotion says that the original has changed after a write, and not afte
 
   await writeSoon(cluster, 0, database, 9)
   const place = { directory: cluster.directory, variables: variables() }
-  const { stdout, stderr } = await runCommand(place, ['db', 'promote', branch.name, database, '--json'], 'shop\n')
+  const command = ['db', 'promote', branch.name, database, '--json']
+  expect(await runCommand(place, command, 'shop\n')).toMatchObject({ code: 1 })
+  expect(await rowsAt(cluster, 0, database)).toContain(9)
+  const { stdout, stderr } = await runCommand(place, [...command, '--force'], 'shop\n')
   expect(stdout).toMatch(/The original has changed.* will hold .*"original_changed":true/s)
   expect(stderr).toContain('the original had changed')
   expect(await rowsAt(cluster, 0, database)).toEqual([1, 2, 3, 4])
@@ -231,7 +234,7 @@ test("after another customer has taken a deleted name, nobody takes the earlier 
   const { stdout, stderr } = await runCommand(place, ['db', 'promote', branch.name, 'acme', '--json'], 'acme\n')
   expect(stdout).toContain('The original was deleted, and another database has its name now')
   expect(stdout).not.toContain('originalChanged')
-  expect(stderr).toContain('an earlier database named acme')
+  expect(stderr).toContain('--force')
   const { notes } = await client.backups.restore('acme', { at: backup?.taken_at, replace: true })
   expect(notes).toContainEqual(expect.stringContaining('of an earlier, deleted database'))
 })

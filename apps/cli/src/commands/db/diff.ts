@@ -30,7 +30,8 @@ export const addDiffCommand = (db: Command, init: ProcessInit): void => {
     )
 }
 
-const ORIGINAL_CHANGED = 'The original has changed since the branch was made. A promotion discards those writes.'
+const ORIGINAL_CHANGED =
+  'The original has changed since the branch was made. A promotion needs --force, and discards those writes.'
 const ORIGINAL_DELETED =
   'The original was deleted, and another database has its name now. A promotion replaces the data of that other database.'
 

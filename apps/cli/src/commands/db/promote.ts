@@ -11,6 +11,7 @@ import { resultJson } from '../../terminal/result-json.js'
 import { describeDiff } from './diff.js'
 
 interface PromoteOptions extends JsonOptions {
+  readonly force?: true
   readonly yes?: true
 }
 
@@ -20,6 +21,7 @@ export const addPromoteCommand = (db: Command, init: ProcessInit): void => {
     .description('replace a database with what another one holds now; asks first')
     .argument('<branch>', 'the database whose rows are taken, such as pr-17; it stays as it is')
     .argument('<target>', 'the database that is replaced, such as shop; it keeps its limits and labels')
+    .option('--force', 'replace it even if it has writes that the branch lacks')
     .option('--yes', 'do not ask')
     .option('--json', 'print JSON')
     .action((branch: string, target: string, options: PromoteOptions) =>
@@ -34,7 +36,10 @@ export const addPromoteCommand = (db: Command, init: ProcessInit): void => {
             .then(describeDiff, (error: unknown) => `The schemas were not compared: ${toDbClusterError(error).message}`)
           await confirmName(target, `${diff}\n\n${consequences}`)
         }
-        const done = await showJob({ op: 'promote', database, as }, { ask: line.ask, app, name: target })
+        const done = await showJob(
+          { op: 'promote', database, as, ...(options.force && { force: true }) },
+          { ask: line.ask, app, name: target },
+        )
         const text = options.json ? resultJson(done) : `${target} holds what ${branch} held ${describeRestored(done)}`
         process.stdout.write(`${text}\n`)
       }),

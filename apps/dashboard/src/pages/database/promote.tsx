@@ -4,6 +4,7 @@ import { useState } from 'preact/hooks'
 import { type DatabaseRef, databaseHref } from '../../routes.js'
 import { useSession } from '../../session.js'
 import { FormDialog } from '../../ui/dialog.js'
+import { Checkbox } from '../../ui/fields.js'
 import { Progress } from '../../ui/figures.js'
 import { open } from './open.js'
 import { toastReached } from './restore.js'
@@ -19,9 +20,10 @@ interface PromoteProps {
 export const PromoteDialog = ({ branch, target, onClose }: PromoteProps): JSX.Element => {
   const session = useSession()
   const [status, setStatus] = useState<TransferStatus | undefined>(undefined)
+  const [force, setForce] = useState(false)
   const promote = async (): Promise<void> => {
     setStatus(undefined)
-    const done = await (await open(session, branch)).promote(target.database, { onProgress: setStatus })
+    const done = await (await open(session, branch)).promote(target.database, { force, onProgress: setStatus })
     toastReached(`${target.database} holds the rows of ${branch.database}`, done)
     location.assign(databaseHref(target, 'rows'))
   }
@@ -35,10 +37,15 @@ export const PromoteDialog = ({ branch, target, onClose }: PromoteProps): JSX.El
       progress={<Progress of={status} />}
     >
       <p>
-        What {branch.database} holds now takes the place of {target.database}. Nothing is merged: {target.database}{' '}
-        loses its writes since the branch was made. It keeps its limits and labels.
+        What {branch.database} holds now takes the place of {target.database}. Nothing is merged. It keeps its limits
+        and labels.
       </p>
       <SchemaDiff branch={branch} from={target.database} />
+      <Checkbox
+        label={`Drop the writes to ${target.database} since the branch was made`}
+        value={force}
+        onChange={setForce}
+      />
     </FormDialog>
   )
 }

@@ -238,7 +238,7 @@ describe('an embedded replica', () => {
     await (await admin.database('notes')).branch('draft')
     await write(0)
     await expectLast()
-    await (await make('draft', 'DELETE FROM rows', 'INSERT INTO rows VALUES (-1)')).promote('notes')
+    await (await make('draft', 'DELETE FROM rows', 'INSERT INTO rows VALUES (-1)')).promote('notes', { force: true })
     expect(await pagesSent(() => client.sync(), 'bridge')).toBeGreaterThan(100)
     expect(await synced(client, 'SELECT n FROM rows')).toEqual([-1])
   })

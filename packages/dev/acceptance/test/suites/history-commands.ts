@@ -163,7 +163,11 @@ export const describeHistoryCommands = (of: () => TestCluster): void =>
         await execute(branch, 'INSERT INTO rows VALUES (10)')
         expect(await run('db', 'promote', branch, target)).toMatchObject({ code: 1 })
         expect(await rowsAt(cluster, 0, target)).toEqual([1, 2, 3, 4, 5])
-        expect(await dbcluster('db', 'promote', branch, target, '--yes')).toMatch(
+        expect(await run('db', 'promote', branch, target, '--yes')).toMatchObject({
+          code: 1,
+          stderr: expect.stringContaining('--force'),
+        })
+        expect(await dbcluster('db', 'promote', branch, target, '--yes', '--force')).toMatch(
           / held at position \d+\.0\.\d+, \S+Z /,
         )
         for (const name of [branch, target]) expect(await rowsAt(cluster, 0, name)).toEqual([9, 10])

@@ -59,7 +59,9 @@ export const STEPS: Readonly<Record<string, Step>> = {
     const source = model.anyName(name)
     await Promise.all([model.write(source), run(model, name)])
     await model.rest()
-    await soon(`${source} replaces ${name}`, async () => (await model.client.database(source)).promote(name))
+    await soon(`${source} replaces ${name}`, async () =>
+      (await model.client.database(source)).promote(name, { force: true }),
+    )
   },
 
   delete: (model, name) => remove(model, name, 'delete'),

@@ -58,11 +58,20 @@ export const branch: Step['plan'] = ({ name, state, other, chance, stamp }) => {
   }
 }
 
-/** Replaces another database with the present state. */
-export const promote: Step['plan'] = ({ state, other }) =>
-  isFilled(state) && other.state !== undefined
-    ? { ...install(other, true, [state]), send: ({ db }) => db.promote(other.name) }
-    : undefined
+/** Replaces another database with the present state. Without force, that never drops a write. The nodes also refuse what they cannot compare. */
+export const promote: Step['plan'] = ({ state, other, chance }) => {
+  if (!isFilled(state) || other.state === undefined) return undefined
+  const force = chance.happens(0.7)
+  const dropsWrites = other.state.script.some((sql, at) => sql !== state.script[at])
+  const call = install(other, true, [state])
+  return {
+    ...call,
+    text: `${call.text}${force ? ' by force' : ''}`,
+    refusals: [...call.refusals, !force && dropsWrites && 'CONFLICT'],
+    excuses: force ? [] : ['CONFLICT'],
+    send: ({ db }) => db.promote(other.name, { force }),
+  }
+}
 
 /** Restores a backup by its time. */
 export const restore: Step['plan'] = (scene) => {

@@ -1,0 +1,81 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { Client } from '@dbcluster/client'
+import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { nodeAt } from '../support/placement.js'
+import { retried } from '../support/rows.js'
+
+const store = mkdtempSync(join(tmpdir(), 'dbcluster-backups-'))
+let cluster: TestCluster
+beforeAll(async () => {
+  cluster = await startTestCluster({ gateway: false, sets: [`backup.directory=${store}`] })
+}, 300_000)
+afterAll(async () => {
+  await cluster?.stop()
+  rmSync(store, { recursive: true, force: true })
+})
+
+type Replace = (client: Client, name: string, onProgress: () => void) => Promise<unknown>
+
+/** Writes at two nodes from the job's first report to its end. Each acknowledged write must be in the new database. */
+const play = async (name: string, replace: Replace): Promise<void> => {
+  const client = cluster.client(0)
+  const db = await client.database(name)
+  await retried('it has a table', () => db.execute('CREATE TABLE IF NOT EXISTS t (a)'))
+  const acknowledged: number[] = []
+  const writers: Promise<void>[] = []
+  let [next, isOver] = [0, false]
+  const write = async (node: number): Promise<void> => {
+    do {
+      const value = ++next
+      const statement = { sql: `INSERT INTO t VALUES (${value})` }
+      await cluster.ask(node, { op: 'execute', database: name, statement }).then(
+        () => acknowledged.push(value),
+        () => undefined,
+      )
+    } while (!isOver)
+  }
+  try {
+    await replace(client, name, () => void (writers.length === 0 && writers.push(write(0), write(1))))
+  } finally {
+    isOver = true
+    await Promise.all(writers)
+  }
+  const { rows } = await db.query('SELECT a FROM t', [], { consistency: 'strong' })
+  expect(writers).toHaveLength(2)
+  expect(rows.map(({ a }) => a)).toEqual(expect.arrayContaining(acknowledged))
+  await retried('it takes writes again', () => db.execute('DELETE FROM t'))
+}
+
+const byImport: Replace = (client, name, onProgress) =>
+  client.databases.import(name, 'CREATE TABLE t (a);', { replace: true, onProgress })
+
+test('an import with replace drops no write that is acknowledged while it runs', () => play('imported', byImport))
+
+test('a promotion drops no write: it is refused, or the write is in the new database', async () => {
+  const client = cluster.client(0)
+  const db = await client.database('shop')
+  await retried('it has a table', () => db.execute('CREATE TABLE t (a)'))
+  await db.branch('first')
+  await (await client.database('first')).promote('shop')
+  await db.branch('second')
+  const second = await client.database('second')
+  const [promoted, written] = await Promise.allSettled([second.promote('shop'), db.execute('INSERT INTO t VALUES (1)')])
+  if (promoted.status === 'rejected') expect(promoted.reason).toMatchObject({ code: 'CONFLICT' })
+  const { rows } = await db.query('SELECT a FROM t', [], { consistency: 'strong' })
+  if (written.status === 'fulfilled') expect(rows).toEqual([{ a: 1 }])
+  await retried('it takes a write', () => db.execute('INSERT INTO t VALUES (2)'))
+  await expect(second.promote('shop')).rejects.toMatchObject({ code: 'CONFLICT' })
+}, 120_000)
+
+test('a replacement works while a node of its target is down', async () => {
+  const client = cluster.client(0)
+  const db = await client.database('short')
+  await retried('it has a table', () => db.execute('CREATE TABLE t (a)'))
+  await db.branch('of-short')
+  await nodeAt(cluster, 2).kill()
+  await retried('it is promoted', async () => (await client.database('of-short')).promote('short'))
+  await play('short', byImport)
+}, 180_000)
