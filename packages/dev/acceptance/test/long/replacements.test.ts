@@ -75,7 +75,7 @@ test('a replacement works while a node of its target is down', async () => {
   const db = await client.database('short')
   await retried('it has a table', () => db.execute('CREATE TABLE t (a)'))
   await db.branch('of-short')
-  await nodeAt(cluster, 2).kill()
+  await nodeAt(cluster, 2).kill('SIGKILL')
   await retried('it is promoted', async () => (await client.database('of-short')).promote('short'))
   await play('short', byImport)
 }, 180_000)
