@@ -31,7 +31,7 @@ const REQUESTS: Record<JobKind, Operation> = {
   checkBackups: { op: 'checkBackups', database: 'shop', job },
   restore: { op: 'restore', database: 'gone', as: 'prod', replace: true, job },
   branch: { op: 'branch', database: 'shop', as: 'pr', job },
-  promote: { op: 'promote', database: 'shop', as: 'prod', job },
+  promote: { op: 'promote', database: 'shop', as: 'prod', force: true, job },
   purgeHistory: { op: 'purgeHistory', database: 'shop', job },
   erase: { op: 'erase', database: 'shop', job },
 }
