@@ -1,5 +1,5 @@
 /// <reference lib="es2024.promise" />
-import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -44,6 +44,8 @@ beforeAll(async () => {
   writeFileSync(join(folder, 'dump.sql'), DUMP)
   const { copies } = createWorld().components
   await copies.loadCopy({ from: join(folder, 'dump.sql'), to: file }, { signal: new AbortController().signal })
+  // The file of a replica is in WAL mode.
+  writeFileSync(file, readFileSync(file).fill(2, 18, 20))
 })
 afterEach(async () => {
   for (const { service, caller } of worlds.splice(0)) {

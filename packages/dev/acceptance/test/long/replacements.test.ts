@@ -1,21 +1,14 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import type { Client } from '@dbcluster/client'
 import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { nodeAt } from '../support/placement.js'
 import { retried } from '../support/rows.js'
 
-const store = mkdtempSync(join(tmpdir(), 'dbcluster-backups-'))
 let cluster: TestCluster
 beforeAll(async () => {
-  cluster = await startTestCluster({ gateway: false, sets: [`backup.directory=${store}`] })
+  cluster = await startTestCluster({ gateway: false, sets: ['database.create_on_majority=true'] })
 }, 300_000)
-afterAll(async () => {
-  await cluster?.stop()
-  rmSync(store, { recursive: true, force: true })
-})
+afterAll(() => cluster?.stop())
 
 type Replace = (client: Client, name: string, onProgress: () => void) => Promise<unknown>
 
