@@ -3,7 +3,7 @@ import { type DatabaseRecord, DbClusterError, successorName } from '@dbcluster/p
 import type { DatabaseComponents } from './components.js'
 
 /** A hold ends after this time unless its job renews it, because the node of that job may die. */
-export const HOLD_MS = 10_000
+const HOLD_MS = 10_000
 /** The least time between two requests to decide on a successor. */
 const CLOSE_EVERY_MS = 1_000
 const POLL_MS = 10

@@ -15,7 +15,6 @@ export { databaseFull, limitGroup, SizeWatch, USED_BYTES } from './entries/size-
 export { UNDO, writeUnits } from './entries/write-units.js'
 export { atStatement, mayRetry, notLeader } from './failures.js'
 export { callerOf, FairScheduler } from './fair-scheduler.js'
-export { HOLD_MS } from './fence.js'
 export { encodeSmall } from './forwarding/encode-small.js'
 export { atOneHolder, forward, majorityGone, peerAnswers, reachedOf } from './forwarding/forwarder.js'
 export { withOwnTimes } from './forwarding/own-times.js'

@@ -18,7 +18,7 @@ import {
   type Operation,
   type OperationResults,
 } from '@dbcluster/protocol'
-import { forward, HOLD_MS, holdersOf, lineageKeyOf, type RequestContext } from '@dbcluster/replica'
+import { forward, holdersOf, lineageKeyOf, type RequestContext } from '@dbcluster/replica'
 import { runOwn, seedAfterSeal, TARGET_WAITS_MS, type TargetComponents } from './empty-target.js'
 import type { InstallRequest } from './plan.js'
 
@@ -30,7 +30,8 @@ export type FenceComponents = TargetComponents &
 type FenceOperation = Extract<Operation, { op: 'fence' }>
 type Step = Pick<FenceOperation, 'step' | 'successor' | 'away'>
 
-const RENEW_MS = HOLD_MS / 4
+/** A node keeps a hold for 10 s, so it survives a lost renewal. */
+const RENEW_MS = 2_500
 
 /** The fence of one job around the database that it replaces. */
 export class TargetFence {
