@@ -16,7 +16,7 @@ export interface QueryOptions extends CallOptions, OptionsOf<'query'> {}
 /** Settings of a write that is one request. */
 export interface WriteOptions extends CallOptions, OptionsOf<'execute'> {
   /**
-   * Writes with this key are applied once within an hour. The client then repeats the write after a lost response, until `timeoutMs`.
+   * Writes with this key are applied once within a day. The client then repeats the write after a lost response, until `timeoutMs`.
    * `true` makes a key for this call. Give your own, of up to 256 characters, if the application repeats the call too.
    */
   readonly idempotencyKey?: string | boolean | undefined
