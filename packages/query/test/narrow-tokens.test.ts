@@ -92,7 +92,7 @@ test.each([
   ...['secret', '"SECRET"', "'secret'", '[secret]', '`secret`', 'main.secret', 'secret AS note'].map(
     (name) => `SELECT * FROM ${name}`,
   ),
-  ...['(secret)', '(note JOIN secret)', 'unlisted', 'words', 'ft_content'].map((name) => `SELECT * FROM ${name}`),
+  ...['(secret)', '(note JOIN secret)', 'unlisted', 'words'].map((name) => `SELECT * FROM ${name}`),
   'SELECT 1 IN secret',
   "SELECT 1 NOT IN main.'secret'",
   'SELECT * FROM json_each((SELECT json_array(v) FROM secret))',
@@ -165,6 +165,19 @@ test.each([
 ])('no narrow token runs %s', async (sql) => {
   await expectRefused('all', sql)
   await expectRefused('some', sql)
+})
+
+test.each([
+  'SELECT block FROM ft_data',
+  'SELECT * FROM ft_content',
+  'SELECT 1 WHERE 1 IN (SELECT segid FROM main."FT_idx")',
+  'INSERT INTO note_data SELECT block FROM ft_data',
+])('a token for all rows finds no deleted words with %s', async (sql) => {
+  const batch: Operation = { op: 'batch', database, statements: [{ sql }] }
+  for (const operation of [execute(sql), query(sql), batch])
+    expect(await codeOf(send('all', operation))).toMatch(/^SQL_(FORBIDDEN|NOT_A_READ)$/)
+  expect(await codeOf(send('all', { op: 'interact', database, statements: [{ sql }] }))).toBe('SQL_FORBIDDEN')
+  expect(await codeOf(send('all', query('SELECT * FROM note_data')))).toBe('ok')
 })
 
 test.each([

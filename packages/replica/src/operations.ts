@@ -1,5 +1,6 @@
 import type { Deadline } from '@dbcluster/base'
-import type { DatabaseRecord, DataOperation, Principal } from '@dbcluster/protocol'
+import { type DatabaseRecord, type DataOperation, type Principal, valuesOf } from '@dbcluster/protocol'
+import type { ReadStatement } from '@dbcluster/reader'
 import { type Dialect, plannerWithoutForeignKeys, VIEW_ENGINE } from '@dbcluster/sql'
 import type { CheckedOperation } from './check-statements.js'
 import type { DatabaseComponents } from './components.js'
@@ -10,10 +11,10 @@ import { callerOf, FairScheduler } from './fair-scheduler.js'
 import type { LocalDatabases } from './local-databases.js'
 import { readForWrite } from './lookups/read-for-write.js'
 import { readThroughRqlited } from './lookups/read-through-rqlited.js'
-import { checkNarrowWrites } from './narrow-writes.js'
+import { checkNarrowStatements } from './narrow-statements.js'
 import { programOf } from './program.js'
 import { answerRead, consistencyOf, isReadOperation, type ReadOperation } from './reads/answer-read.js'
-import { type ReadSource, read } from './reads/read.js'
+import { type ReadSource, read, readOne } from './reads/read.js'
 import { readSince } from './reads/read-since.js'
 import { sizeLimitOf } from './restrictions.js'
 import { writeResult } from './results.js'
@@ -63,9 +64,11 @@ export class Operations {
     // After two hops, the sender is not the node that the client has reached.
     if (context.hops < 2) unlimited.database.running?.countLoad(1, context.hops === 0 ? undefined : context.from)
     const execution = limitBytes === 0 ? unlimited : await withSizeLimit(unlimited, request.record, limitBytes)
-    if (principal.narrow !== undefined) await checkNarrowWrites(execution, request, principal.narrow)
+    const isRead = readOnly && isReadOperation(operation)
+    if (principal.narrow !== undefined && !isRead)
+      await checkNarrowStatements(ownReads(execution), request, principal.narrow)
     if (operation.op === 'interact') return this.transactions.answer(execution, operation, principal)
-    if (!readOnly || !isReadOperation(operation)) return write(execution, request)
+    if (!isRead) return write(execution, request)
     const result = await this.#read(request, operation, execution)
     if (result === undefined) throw notLeader(request.record.name)
     return result
@@ -86,6 +89,8 @@ export class Operations {
       (await read({ reader, limits, deadline }, lease, reads)) ?? (fallback && readThroughRqlited(fallback, reads))
     const done = await this.#scheduler.take(callerOf(principal), deadline)
     try {
+      const { narrow } = principal
+      if (narrow !== undefined && !(await checkNarrowStatements(readsOf(source), request, narrow))) return undefined
       const given = { operation, statements, limits }
       const since = operation.op === 'query' ? operation.since : undefined
       if (since === undefined) return await answerRead(source, given)
@@ -118,6 +123,16 @@ export class Operations {
       takeSlot: () => this.#scheduler.take(callerOf(principal), deadline),
     }
   }
+}
+
+const ownReads = (execution: Execution) => (statement: ReadStatement) =>
+  readForWrite(execution, statement).catch((error: unknown) => {
+    throw readFailure(error, execution.deadline)
+  })
+
+const readsOf = (source: ReadSource) => async (statement: ReadStatement) => {
+  const rows = await readOne(source, statement)
+  return rows && valuesOf(rows)
 }
 
 const write = async (execution: Execution, { operation, statements, principal }: DataRequest): Promise<object> => {

@@ -14,6 +14,8 @@ import type { Tree } from './syntax/tree.js'
 interface Reach {
   /** Tables, views and vector indexes. */
   readonly objects: readonly string[]
+  /** Those of them that are named like the parts of a virtual table. */
+  readonly mayBeParts: readonly string[]
   readonly commonTables: readonly string[]
   /** An INSERT has a column with the name of its table. For a full-text table, that is a command. */
   readonly mayBeCommand: boolean
@@ -47,24 +49,35 @@ export const plannerWithin = (planner: SqlPlanner, rights: NarrowRights | undefi
   rights === undefined ? planner : { plan: (sql) => checked(planner.plan(sql), rights) }
 
 /**
- * The part of the check that needs the schema. Few writes have one.
+ * The part of the check that needs the schema. Few statements have one.
  * @returns a function that throws `SQL_FORBIDDEN` or `SQL_ERROR`; undefined if the text has decided
  */
 export const schemaCheckOf = (plan: StatementPlan, rights: NarrowRights): ((kinds: TableKinds) => void) | undefined => {
-  if (plan.kind !== 'write') return undefined
-  const { commonTables, mayBeCommand } = reachOf(plan)
+  if (plan.kind !== 'write' && plan.kind !== 'read') return undefined
+  const { commonTables, mayBeCommand, mayBeParts } = reachOf(plan)
+  // A full-text index keeps the words of deleted rows, so only a token that lists its tables may read them.
+  const parts = rights.tables === undefined ? mayBeParts : []
+  if (plan.kind === 'read') return parts.length === 0 ? undefined : (kinds) => refuseParts(parts, kinds)
   const target = asciiLower(plan.target ?? '')
   const [, owner] = SHADOW_TABLE.exec(target) ?? []
   // SQLite drops the WITH of `INSERT INTO t WITH … VALUES (…)`, and our rewrites move subqueries. The name would then mean the real table.
   const hiding = commonTables.filter((name) => name !== SERIES && !isListed(name, rights))
-  if (owner === undefined && !mayBeCommand && hiding.length === 0) return undefined
+  if (owner === undefined && !mayBeCommand && hiding.length + parts.length === 0) return undefined
   return (kinds) => {
     // Otherwise a migration could create the table between this check and the write.
     if (!kinds.has(target)) throw refusal('SQL_ERROR', `no such table: ${plan.target}`, 'check the name')
     if (owner !== undefined && kinds.get(owner) === 'virtual') throw closed(`write ${target}, a part of ${owner}`)
+    refuseParts(parts, kinds)
     if (mayBeCommand && kinds.get(target) === 'virtual') throw closed(`send a command to ${target}`)
     const hidden = hiding.find((name) => kinds.has(name))
     if (hidden !== undefined) throw closed(`use ${hidden}`, 'give the common table another name')
+  }
+}
+
+const refuseParts = (names: readonly string[], kinds: TableKinds): void => {
+  for (const name of names) {
+    const [, owner = ''] = SHADOW_TABLE.exec(name) ?? []
+    if (kinds.get(owner) === 'virtual') throw closed(`read ${name.slice(0, 64)}, a part of a virtual table`)
   }
 }
 
@@ -92,7 +105,13 @@ const reachOf = (plan: StatementPlan): Reach => {
   const system = [...objects, ...commonTables].find((name) => name !== SERIES && isSystemTable(name))
   if (system !== undefined) throw closed(`use ${system.slice(0, 64)}`)
   const insert = insertShapeOf(tree)
-  const reach = { objects, commonTables, mayBeCommand: insert?.columns?.names.includes(insert.table) === true }
+  const mayBeParts = objects.filter((name) => SHADOW_TABLE.test(name))
+  const reach = {
+    objects,
+    mayBeParts,
+    commonTables,
+    mayBeCommand: insert?.columns?.names.includes(insert.table) === true,
+  }
   REACHES.set(plan, reach)
   return reach
 }

@@ -19,7 +19,7 @@ import {
   withIntegerArguments,
 } from '@dbcluster/replica'
 import { plannerWithoutForeignKeys, type SqlPlanner } from '@dbcluster/sql'
-import { plannerWithin } from '@dbcluster/sql/internal'
+import { plannerWithin, schemaCheckOf } from '@dbcluster/sql/internal'
 import { isPeek } from '../routing/peek.js'
 import type { NodeComponents } from './components.js'
 import { Meter } from './count-usage.js'
@@ -77,6 +77,8 @@ export const leasedRead = async (
   const planner = lease.foreignKeys === false ? plannerWithoutForeignKeys(components.planner) : components.planner
   const statements = readsOf({ planner: plannerWithin(planner, lease.narrow), limits }, operation)
   if (statements === undefined) return undefined
+  const { narrow } = lease
+  if (narrow && statements.some(({ plan }) => schemaCheckOf(plan, narrow))) return undefined
   const context: ReadContext =
     time === undefined
       ? { reader: { read: (job, _, times) => reader.readCheap(job, times) }, limits, deadline: NEVER_ABORTED }

@@ -4,7 +4,7 @@ import type { FileReader, ReadStatement } from '@dbcluster/reader'
 import type { MoveReason } from '@dbcluster/reader/internal'
 import { boundRead, withIntegerArguments } from '@dbcluster/replica'
 import { readsCatalog, type StatementPlan } from '@dbcluster/sql'
-import { plannerWithin } from '@dbcluster/sql/internal'
+import { plannerWithin, schemaCheckOf } from '@dbcluster/sql/internal'
 import type { GrantedLease } from './grant-lease.js'
 import type { LeasedReadComponents } from './leased-read.js'
 
@@ -63,7 +63,7 @@ export const readNow = (
   let statement: ReadStatement
   try {
     plan = plannerWithin(planner, lease.narrow).plan(given.sql)
-    if (!isOrdinaryRead(plan)) return 'statement'
+    if (!isOrdinaryRead(plan) || (lease.narrow && schemaCheckOf(plan, lease.narrow))) return 'statement'
     statement = boundRead(plan, (given as Statement).args, given)
   } catch {
     return 'refused'
