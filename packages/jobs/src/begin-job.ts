@@ -20,6 +20,7 @@ import {
 } from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
 import { INSTALLED, isInstalled, seedOf } from './install/outcome.js'
+import { untilKnown } from './install/until-known.js'
 import { type JobComponents, KINDS, type Kind } from './kinds.js'
 import { checkSameJob, type JobRunner, type JobSubject } from './runner.js'
 import { jobNotFound } from './serve-job.js'
@@ -80,7 +81,9 @@ const begin = (
     return node.jobs.start(about, caller, operation.repeated === true ? doubtful : work)
   }
   const startInTurn: StartJob = (work) => node.jobs.inTurn(holder, context.deadline, () => startNow(work))
-  const start = operation.op === 'branch' ? startInTurn : startNow
+  const startHere = operation.op === 'branch' ? startInTurn : startNow
+  const mayCreate = ['import', 'restore', 'branch'].includes(operation.op)
+  const start = mayCreate ? untilKnown(node, context, { database: subject.database, start: startHere }) : startHere
   const kind = KINDS[operation.op] as Kind<JobKind>
   return kind.begin(node, { ...context, request: { ...context.request, operation } }, { ...operation, start })
 }

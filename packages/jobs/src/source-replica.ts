@@ -1,8 +1,19 @@
-/** Finds the replica that a job copies. Only an error within a job's first second moves it to another node, so these checks come before it. */
+/** Finds the replica that a job copies. Only an error within a job's first second moves its request to another node, so these checks come before it. */
 import { setTimeout as pause } from 'node:timers/promises'
 import type { AdminComponents, CopyComponents } from '@dbcluster/admin'
-import { type DatabaseRecord, DbClusterError, toDbClusterError } from '@dbcluster/protocol'
-import { atOneHolder, mayCopy, type ReadLease, type RequestContext, sizeOf } from '@dbcluster/replica'
+import { Deadline } from '@dbcluster/base'
+import {
+  type DatabaseRecord,
+  DbClusterError,
+  LIMITS,
+  lifeOf,
+  nodeOfTransfer,
+  type Operation,
+  type TransferStatus,
+  toDbClusterError,
+} from '@dbcluster/protocol'
+import { atOneHolder, forward, mayCopy, type ReadLease, type RequestContext, sizeOf } from '@dbcluster/replica'
+import type { JobContext, Stage } from './work.js'
 
 /** A file up to this size is always verified before the job begins. That includes all files that `copySmallFile` takes. */
 const VERIFIED_FIRST_MAX_BYTES = 64 * 1024 * 1024
@@ -12,6 +23,8 @@ export const ATTEMPTS_MAX = 50
 /** The pause between two attempts. */
 export const PAUSE_MS = 100
 const ATTEMPTS_BEFORE_WAKE = 10
+/** How often a job begins again after it has lost its replica. */
+const RESTARTS_MAX = 5
 
 interface Search {
   readonly record: DatabaseRecord
@@ -36,6 +49,67 @@ export const atSource = async <T>(
       if (wake !== undefined && attempt === ATTEMPTS_BEFORE_WAKE) await deadline.wait(wake())
       await deadline.pause(PAUSE_MS)
     }
+  }
+}
+
+type Components = CopyComponents & Pick<AdminComponents, 'network'>
+
+/**
+ * Does the work of a running job. If the replica here falls asleep, wakes or stops leading meanwhile, the work begins again.
+ * If another node has the source by then, this job begins `operation` there, and follows it.
+ * @throws DbClusterError `DATABASE_UNAVAILABLE`; the error of `here`, or of the other job
+ */
+export const whereverSourceIs = async (
+  node: Components,
+  context: RequestContext,
+  { record, job, operation }: Search & { readonly job: JobContext; readonly operation: Operation },
+  here: () => Promise<Stage>,
+): Promise<Stage> => {
+  for (let restarts = 0; ; restarts += 1) {
+    try {
+      return await here()
+    } catch (error) {
+      if (toDbClusterError(error).code !== 'NOT_REPLICA' || restarts === RESTARTS_MAX) throw error
+      await pause(PAUSE_MS * 2 ** restarts, undefined, { signal: job.signal })
+      // The name may have another owner by now.
+      const present = node.coordinator.database(record.name)
+      if (present === undefined || lifeOf(present) !== lifeOf(record)) throw error
+    }
+    const elsewhere = await asOwnRequest(context, operation, (own) =>
+      atSource<TransferStatus | undefined>(node, own, { record }, () =>
+        requireSource(node, own, record.name).then(() => undefined),
+      ),
+    )
+    if (elsewhere !== undefined) return follow(node, context, { job, first: elsewhere })
+  }
+}
+
+/** Runs `work` with a new deadline, because the request that began a job may be over. */
+export const asOwnRequest = <T>(
+  context: RequestContext,
+  operation: Operation,
+  work: (own: RequestContext) => Promise<T>,
+): Promise<T> => {
+  const deadline = new Deadline(LIMITS.queryTimeoutMs)
+  const own = { ...context, request: { ...context.request, operation }, deadline, hops: 0 }
+  return work(own).finally(() => deadline.end())
+}
+
+const follow = async (
+  { network }: Components,
+  context: RequestContext,
+  { job, first }: { readonly job: JobContext; readonly first: TransferStatus },
+): Promise<Stage> => {
+  const { transfer } = first
+  const ask = (op: 'transfer' | 'endTransfer') =>
+    asOwnRequest(context, { op, transfer }, (own) =>
+      forward(network, nodeOfTransfer(transfer), own, { readOnly: true }),
+    )
+  for (let status = first; ; status = (await ask('transfer')).result as TransferStatus) {
+    const { transfer: _, job: __, ...stage } = status
+    if (stage.phase === 'done') return stage
+    job.report(stage)
+    if (job.signal.aborted) await ask('endTransfer').finally(() => job.signal.throwIfAborted())
   }
 }
 

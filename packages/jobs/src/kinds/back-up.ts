@@ -2,8 +2,8 @@ import { backupsOf, type CopyComponents, existing, nameOfNode, type StoreCompone
 import { describeBackup } from '@dbcluster/backup'
 import { DbClusterError, type TransferStatus, toDbClusterError } from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
-import { atSource, requireSource } from '../source-replica.js'
-import type { JobOrder } from '../work.js'
+import { atSource, requireSource, whereverSourceIs } from '../source-replica.js'
+import type { JobOrder, Stage } from '../work.js'
 
 /**
  * Starts a backup job on the leader's node, which has the latest writes. A sleeping database is backed up from any replica, without being woken.
@@ -17,14 +17,18 @@ export const backUp = (
   const record = existing(node, context, database)
   return atSource(node, context, { record }, async () => {
     await requireSource(node, context, record.name)
-    return start(async ({ signal, report }) => {
+    return start((job) => {
+      const { signal, report } = job
       const onStored = (bytes: number): void => report({ phase: 'storing', bytes })
-      try {
-        const { backup, isNew } = await backupsOf(node).backUpNow(record.name, { signal, onStored })
-        return { phase: 'done', bytes: backup.storedBytes, is_new: isNew, backup: describeBackup(backup) }
-      } catch (error) {
-        throw onThisNode(node, error)
+      const store = async (): Promise<Stage> => {
+        try {
+          const { backup, isNew } = await backupsOf(node).backUpNow(record.name, { signal, onStored })
+          return { phase: 'done', bytes: backup.storedBytes, is_new: isNew, backup: describeBackup(backup) }
+        } catch (error) {
+          throw onThisNode(node, error)
+        }
       }
+      return whereverSourceIs(node, context, { record, job, operation: { op: 'backup', database } }, store)
     })
   })
 }

@@ -1,5 +1,6 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
 import { type AdminComponents, type CopyComponents, copyWhole, existing, notKnownYet } from '@dbcluster/admin'
 import {
   type DatabaseRecord,
@@ -8,8 +9,17 @@ import {
   type TransferStatus,
   toDbClusterError,
 } from '@dbcluster/protocol'
-import { checkStatements, hasCaughtUp, type LocalWork, type RequestContext, type Routing } from '@dbcluster/replica'
-import { requireVerified } from '../source-replica.js'
+import {
+  checkStatements,
+  hasCaughtUp,
+  hasLineage,
+  type LocalWork,
+  lineageOf,
+  mayCopy,
+  type RequestContext,
+  type Routing,
+} from '@dbcluster/replica'
+import { ATTEMPTS_MAX, asOwnRequest, PAUSE_MS, requireVerified } from '../source-replica.js'
 import type { JobOrder } from '../work.js'
 
 /** The errors after which a follower's failed export is not retried on the leader's node, because it would fail there too. */
@@ -63,11 +73,11 @@ const exportWork = (node: Components, context: RequestContext, operation: JobOrd
     const { name } = record
     if (!node.gates.isClosed(name)) return exportAtFollower(node, context, { record, operation })
     const lease = await node.databases.get(name).lease('strong', context.deadline)
-    return lease && beginExport(node, context, name, operation)
+    return lease && beginExport(node, context, record, operation)
   },
-  async run({ record: { name } }) {
-    await node.databases.get(name).leaseForWrite('strong', context.deadline)
-    return beginExport(node, context, name, operation)
+  async run({ record }) {
+    await node.databases.get(record.name).leaseForWrite('strong', context.deadline)
+    return beginExport(node, context, record, operation)
   },
 })
 
@@ -78,23 +88,45 @@ const exportWork = (node: Components, context: RequestContext, operation: JobOrd
 const beginExport = async (
   node: Components,
   context: RequestContext,
-  name: string,
+  record: DatabaseRecord,
   { format, table, spreadsheet = false, start }: JobOrder<'export'>,
 ): Promise<TransferStatus> => {
   const { copies, gates } = node
+  const { name } = record
   await requireVerified(node, context, name)
   return start(async ({ directory, signal, report }) => {
     const [copy, to] = [join(directory, 'copy.sqlite'), join(directory, `export.${format}`)]
     // Keep the database from falling asleep while it is copied. If it is already asleep, `enterAsleep` does not wake it.
     const leave = gates.enterAsleep(name, 'export')
-    const copied = await copyWhole(node, name, { to: copy, signal, files: 2, isComplete: true }).finally(leave)
-    if (copied === undefined) throw changedMeanwhile(name)
+    const copied = await copyInTime(node, context, record, { to: copy, signal }).finally(leave)
+    if (!copied) throw changedMeanwhile(name)
     report({ phase: 'writing', bytes: null })
     // Convert the copy to the requested format. This also restores the schema as the user wrote it, without the node's rewrites.
     await copies.writeOut({ copy, to, format, spreadsheet, ...(table === undefined ? {} : { table }) }, { signal })
     await rm(copy)
     return to
   })
+}
+
+/** Copies the replica, and begins again if it falls asleep, wakes or restarts meanwhile. @returns whether there is a copy */
+const copyInTime = async (
+  node: Components,
+  context: RequestContext,
+  record: DatabaseRecord,
+  { to, signal }: { readonly to: string; readonly signal: AbortSignal },
+): Promise<boolean> => {
+  const { name } = record
+  const isCurrentFollower = (): Promise<boolean> =>
+    asOwnRequest(context, context.request.operation, (own) => hasCaughtUp(node, own, record)).catch(() => false)
+  for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt += 1) {
+    const isComplete = attempt === 1 || (await isCurrentFollower())
+    if (attempt > 1 && !hasLineage(node.coordinator.database(name), lineageOf(record))) return false
+    if ((await copyWhole(node, name, { to, signal, files: 2, isComplete })) !== undefined) return true
+    await rm(to, { force: true })
+    if (!(await mayCopy(node, name))) return false
+    await pause(PAUSE_MS, undefined, { signal })
+  }
+  return false
 }
 
 const changedMeanwhile = (name: string): DbClusterError =>
@@ -112,10 +144,9 @@ const exportAtFollower = async (
   context: RequestContext,
   { record, operation }: { readonly record: DatabaseRecord; readonly operation: JobOrder<'export'> },
 ): Promise<TransferStatus | undefined> => {
-  const { name } = record
   try {
     if (context.hops > 0 || !(await hasCaughtUp(node, context, record))) return undefined
-    return await beginExport(node, context, name, operation)
+    return await beginExport(node, context, record, operation)
   } catch (error) {
     if (CERTAIN.has(toDbClusterError(error).code)) throw error
     // The export failed on this follower. Let the leader's node try, unless the request's deadline has expired.
