@@ -12,6 +12,7 @@ export { type InstallRequest, planInstall, type Situation } from './install/plan
 export { previewRestore } from './install/sources/past.js'
 export { answerFence } from './install/target-fence.js'
 export { previewErasure } from './kinds/erase.js'
+export { endLogOfPages } from './kinds/purge-history.js'
 export { KINDS } from './kinds.js'
 export { JobRunner } from './runner.js'
 export { serveJob } from './serve-job.js'

@@ -21,6 +21,8 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/gl
 import { JobRunner, KINDS, seedOf } from '../src/index.js'
 
 const STOPPED: StopRecord = { clusterId: 'c'.repeat(32), run: 3, lastIndex: 7, lastTerm: 2, voters: [] }
+/** The purge of a living database writes to it, which needs a replica that runs. */
+const DELETED = { ...recordOf('app_gone'), deleted: true }
 const DUMP = 'CREATE TABLE t (a); INSERT INTO t VALUES (1), (2);'
 const job = 'a'.repeat(32)
 const transfer = `${HERE}-${job}`
@@ -32,7 +34,7 @@ const REQUESTS: Record<JobKind, Operation> = {
   restore: { op: 'restore', database: 'gone', as: 'prod', replace: true, job },
   branch: { op: 'branch', database: 'shop', as: 'pr', job },
   promote: { op: 'promote', database: 'shop', as: 'prod', force: true, job },
-  purgeHistory: { op: 'purgeHistory', database: 'shop', job },
+  purgeHistory: { op: 'purgeHistory', database: 'gone', job },
   erase: { op: 'erase', database: 'shop', job },
 }
 
@@ -88,7 +90,7 @@ const startNode = (kind: JobKind, init: WorldInit = {}) => {
   const usesStore = ['backup', 'checkBackups', 'purgeHistory'].includes(kind)
   const gone = { name: 'app_gone', clusterId: 'c1', generation: 1, removedAtMs: 1, rank: 0, file, bytes: 8_192 }
   const world = createWorld({
-    records: [recordOf('app_shop'), recordOf('app_prod')],
+    records: [recordOf('app_shop'), recordOf('app_prod'), ...(kind === 'purgeHistory' ? [DELETED] : [])],
     removed: [{ ...gone, foreignKeys: false, settings: { read_only: true } }],
     optional: { jobsDirectory, seedsDirectory, transfersDirectory, copies, ...(usesStore && { backups }) } as never,
     ...init,
@@ -451,7 +453,8 @@ test.each(['backup', 'purgeHistory', 'export', 'branch'] as const)(
     })
     // An export waits for a wake instead, which these doubles never answer.
     const [code, timeoutMs] = kind === 'export' ? ['TIMEOUT', 300] : ['NOT_REPLICA', 60_000]
-    expect(await ask(REQUESTS[kind], { hops: 1, timeoutMs })).toMatchObject({ error: { code } })
+    const request = { ...REQUESTS[kind], database: 'shop' } as Operation
+    expect(await ask(request, { hops: 1, timeoutMs })).toMatchObject({ error: { code } })
     expect({ steps, begun }).toEqual({ steps: [], begun: [] })
   },
 )

@@ -1,5 +1,6 @@
 import { ensureDatabase, notFound, notKnownYet } from '@dbcluster/admin'
 import { authorize } from '@dbcluster/auth'
+import { endLogOfPages } from '@dbcluster/jobs'
 import { settingsOf } from '@dbcluster/metadata'
 import {
   commitInSteps,
@@ -74,9 +75,20 @@ export const handleData = async (node: QueryNode, context: RequestContext, given
   })
   if (!readOnly) node.stamper.onWrite(record.name, operation, statements)
   meter?.answered(statements, result)
+  if (!readOnly && context.hops === 0 && statements.some(({ plan }) => plan.verb === 'VACUUM'))
+    await afterVacuum(node, record.name)
   const consistency = (operation.op === 'query' && operation.consistency) || 'weak'
   const meta = readOnly ? { servedBy, attempts, consistency } : { servedBy, attempts }
   return { result, meta: wokeMs === 0 ? meta : { ...meta, wokeMs } }
+}
+
+/** With VACUUM, an owner gets rid of deleted values, but the log of pages still has them. Embedded replicas need nearly all pages anyway. */
+const afterVacuum = async (node: QueryNode, name: string): Promise<void> => {
+  if (node.coordinator.database(name)?.sync === undefined) return
+  await endLogOfPages(node, name).catch((cause: unknown) => {
+    const message = `VACUUM has run, but the log of pages may still have deleted values: ${toDbClusterError(cause).message}`
+    throw new DbClusterError('OUTCOME_UNKNOWN', message, { hint: 'run VACUUM again when most nodes are up', cause })
+  })
 }
 
 const continuesTransaction = (operation: DataOperation): boolean =>
