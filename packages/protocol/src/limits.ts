@@ -48,6 +48,12 @@ export const LIMITS = {
   sqlBytes: 1024 * 1024,
   /** SQLite's own default bound on bound parameters (https://sqlite.org/limits.html, SQLITE_MAX_VARIABLE_NUMBER). */
   parameters: 32_766,
+  /** Tokens that the uses of generated columns may add to one write. SQLite takes tens of MiB to compile them. */
+  generatedTokens: 1_000_000,
+  /** Tables, indexes, views and triggers of one database. */
+  schemaObjects: 10_000,
+  /** The length of their definitions together. */
+  schemaChars: 8 * 1024 * 1024,
   /** Statements in one batch or transaction. */
   statementsPerRequest: 10_000,
   /** Body of one gateway request, unless configured. */

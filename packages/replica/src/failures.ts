@@ -10,6 +10,7 @@ import {
   RANDOM_ROWS_MAX_BYTES,
   type StatementPlan,
 } from '@dbcluster/sql'
+import { explainSchemaSize } from '@dbcluster/sql/internal'
 
 /**
  * Converts a write's failure into the error for the client. A timeout or cancellation becomes `OUTCOME_UNKNOWN` if the write may still be applied.
@@ -101,7 +102,7 @@ export const explainMarker = (error: DbClusterError, plan?: StatementPlan): DbCl
   const lost = lostRowsIn(error.message)
   if (lost !== undefined) return losesRows(lost, error)
   const marker = markerIn(error.message)
-  if (marker === undefined) return explainAlteration(error) ?? explainDialect(error, plan)
+  if (marker === undefined) return explainSchemaSize(error) ?? explainAlteration(error) ?? explainDialect(error, plan)
   const { message, hint } = EXPLANATIONS[marker]
   return new DbClusterError('NONDETERMINISTIC_SQL', message, {
     hint,

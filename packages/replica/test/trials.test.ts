@@ -187,6 +187,41 @@ test.each([
   expect(viewed.includes('DELETE FROM bills WHERE a = 1')).toBe(isTried)
 })
 
+describe('generated columns that each double the last', () => {
+  const doubling = (count: number): string =>
+    Array.from({ length: count }, (_, at) => `g${at + 1} AS (g${at} + g${at})`).join()
+  const uses = Array(16).fill('g12').join(' + ')
+
+  test.each([
+    [`UPDATE doubled SET g0 = ${uses}`, true],
+    [`DELETE FROM doubled WHERE ${uses}`, true],
+    [`CREATE INDEX doubled_sum ON doubled (${uses})`, true],
+    ['UPDATE items SET n = twice WHERE id = 1', false],
+  ])('%s: trial %s', async (sql, isTried) => {
+    await world.result(execute(`CREATE TABLE IF NOT EXISTS doubled (g0, ${doubling(12)})`))
+    viewed = []
+    await world.result(execute(sql))
+    expect(viewed.some((one) => !one.startsWith('EXPLAIN') && /doubled|items/.test(one))).toBe(isTried)
+  })
+
+  test('too many uses are refused before SQLite compiles them, and other writes work', async () => {
+    const stored = doubling(12).replaceAll(')', ') STORED')
+    await world.result(many('batch', `CREATE TABLE big (g0, ${doubling(12)})`, `CREATE TABLE kept (g0, ${stored})`))
+    const sum = Array(130).fill('g12').join('+')
+    const refusal = { code: 'SQL_TOO_LARGE', message: expect.stringContaining('the limit is 1000000') }
+    ;[entries, viewed] = [0, []]
+    for (const sql of [`UPDATE big SET g0 = ${sum}`, `CREATE INDEX i ON big (${sum})`]) {
+      expect(await world.ask(execute(sql))).toMatchObject({ error: refusal })
+      expect(await world.result({ ...many('interact', sql), end: 'rollback' } as Operation)).toMatchObject({
+        failure: refusal,
+      })
+    }
+    expect([entries, viewed.filter((sql) => sql.includes(sum))]).toEqual([0, []])
+    await world.result(many('batch', 'INSERT INTO big VALUES (1)', `UPDATE kept SET g0 = ${sum}`))
+    expect(await read('SELECT g12 FROM big')).toEqual([[4_096]])
+  })
+})
+
 test('a transaction that fails in its trial ends there, with the results before the failure', async () => {
   const sent = many(
     'transaction',

@@ -4,7 +4,15 @@ import type { Token } from './token.js'
 export const asciiLower = (text: string): string => text.replace(/[A-Z]+/g, (letters) => letters.toLowerCase())
 
 /** Whether two names are the same to SQLite. */
-export const sameName = (one: string, other: string): boolean => asciiLower(one) === asciiLower(other)
+export const sameName = (one: string, other: string): boolean => {
+  if (one.length !== other.length) return false
+  for (let at = one.length - 1; at >= 0; at--) {
+    if (lowerCode(one.charCodeAt(at)) !== lowerCode(other.charCodeAt(at))) return false
+  }
+  return true
+}
+
+const lowerCode = (code: number): number => (code >= 0x41 && code <= 0x5a ? code + 0x20 : code)
 
 /** Upper case of ASCII letters only. */
 export const asciiUpper = (text: string): string => text.replace(/[a-z]+/g, (letters) => letters.toUpperCase())

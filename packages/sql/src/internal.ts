@@ -4,6 +4,8 @@ export { chained } from './chained.js'
 export { clientDefinition, type Unloadable } from './client-definition.js'
 export { checkLosses, followLosses, type Loss, mayBeMended } from './determinism/dropped-references.js'
 export { showsEarlierRowid } from './determinism/earlier-rowid.js'
+export { checkExpansion } from './determinism/expansion.js'
+export { factsOf } from './determinism/known-schema.js'
 export {
   CREATE_POOL,
   EMPTY_POOL,
@@ -14,6 +16,7 @@ export {
   usesPool,
 } from './determinism/pool.js'
 export { preparedStatement } from './determinism/prepared-statement.js'
+export { checkSchemaSize, explainSchemaSize } from './determinism/schema-size.js'
 export { usesTime } from './determinism/uses-time.js'
 export { UUID_FUNCTIONS } from './determinism/volatile-names.js'
 export { canonicalTables, isSystemTable, plannerWithin, schemaCheckOf, type TableKinds } from './narrow.js'

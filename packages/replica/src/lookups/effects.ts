@@ -1,4 +1,5 @@
-import { type KnownSchema, significantTokens } from '@dbcluster/sql'
+import type { KnownSchema } from '@dbcluster/sql'
+import { factsOf } from '@dbcluster/sql/internal'
 
 /** What the triggers and foreign keys of a schema add to its writes. Table names are in lower case. */
 export interface Effects {
@@ -11,27 +12,42 @@ export interface Effects {
   readonly insertsSearch: boolean
   /** Whether some foreign key may be checked only when its transaction ends. */
   readonly hasDeferredKeys: boolean
+  /** The tables that have generated columns. */
+  readonly generating: ReadonlyMap<string, Generating>
+}
+
+/** What SQLite compiles for the generated columns of a table. */
+export interface Generating {
+  /** The most tokens for one use of such a column. */
+  readonly expansion: number
+  /** The length of the indexes, which may use them in each write, and two for each such column or unique key. */
+  readonly chars: number
 }
 
 export const effectsOf = ({ definitions = [] }: KnownSchema): Effects => {
-  const tables = definitions.filter(({ type }) => type === 'table').map(({ sql }) => sql)
+  const tables = definitions.filter(({ type }) => type === 'table')
+  const children = tables.filter((row) => factsOf(row).keys.length > 0)
   return {
     withTriggers: new Set(definitions.flatMap(({ type, table }) => (type === 'trigger' ? [table.toLowerCase()] : []))),
-    parents: new Set(tables.flatMap(parentsOf)),
-    children: new Set(definitions.flatMap(({ name, sql }) => (/references/i.test(sql) ? [name.toLowerCase()] : []))),
-    insertsSearch: tables.some((sql) => /\b(?:deferred|replace)\b/i.test(sql)),
-    hasDeferredKeys: tables.some((sql) => /\binitially\b.*\bdeferred\b/is.test(sql)),
+    parents: new Set(children.flatMap((row) => factsOf(row).keys.map(({ parent }) => parent.toLowerCase()))),
+    children: new Set(children.map(({ name }) => name.toLowerCase())),
+    insertsSearch: tables.some(({ sql }) => /\b(?:deferred|replace)\b/i.test(sql)),
+    hasDeferredKeys: tables.some(({ sql }) => /\binitially\b/i.test(sql) && /\bdeferred\b/i.test(sql)),
+    generating: generatingOf(definitions),
   }
 }
 
-const parentsOf = (table: string): readonly string[] => {
-  if (!/references/i.test(table)) return []
-  const words = significantTokens(table).map(({ start, end }) => table.slice(start, end).toLowerCase())
-  return words.filter((_, at) => words[at - 1] === 'references').map(unquoted)
-}
-
-const unquoted = (name: string): string => {
-  const quote = /^["'`[]/.exec(name)?.[0]
-  if (quote === undefined) return name
-  return quote === '[' ? name.slice(1, -1) : name.slice(1, -1).replaceAll(quote + quote, quote)
+const generatingOf = (definitions: NonNullable<KnownSchema['definitions']>): Effects['generating'] => {
+  const tables = new Map<string, Generating>()
+  for (const row of definitions) {
+    const sizes = factsOf(row).table?.generatedSizes
+    if (sizes === undefined) continue
+    const ownUses = sizes.size + row.sql.split(/\bunique\b/i).length
+    tables.set(row.name.toLowerCase(), { expansion: Math.max(...sizes.values()), chars: 2 * ownUses })
+  }
+  for (const { type, table, sql } of tables.size === 0 ? [] : definitions) {
+    const known = type === 'index' ? tables.get(table.toLowerCase()) : undefined
+    if (known !== undefined) tables.set(table.toLowerCase(), { ...known, chars: known.chars + sql.length })
+  }
+  return tables
 }

@@ -1,22 +1,21 @@
 import { Deadline, LruMap } from '@dbcluster/base'
 import { DbClusterError, type RowsResult, splitInternalName, toDbClusterError } from '@dbcluster/protocol'
-import type { ReadStatement } from '@dbcluster/reader'
 import type { KnownSchema } from '@dbcluster/sql'
 import type { Execution } from '../execution.js'
-import { DEFINITIONS, schemaOfRows } from '../reads/definitions.js'
+import { readDefinitions, schemaOfRows } from '../reads/definitions.js'
 import type { Columns } from '../reads/describe.js'
 import { type Effects, effectsOf } from './effects.js'
-import { readForWrite } from './read-for-write.js'
+import { readAtLeader } from './read-for-write.js'
 
 /** The time limit for reading the schema. */
 const READ_LIMIT_MS = 5_000
-
-const QUERY: ReadStatement = { sql: DEFINITIONS, params: [] }
 
 /** The limits of one database's cache of result columns: the number of entries, and their approximate size. */
 const COLUMNS_MAX = { entries: 500, chars: 512 * 1024, charsOfColumn: 128 } as const
 /** Databases of an app with equal definitions share one object, and so the rewrites of their texts. */
 const SHARED = new LruMap<KnownSchema>(100, { size: { max: 4 * 1024 * 1024, of: (_, key) => key.length } })
+/** The schema that each database had last. After a change, only the new definitions are parsed. */
+const LATEST = new WeakMap<Execution['database'], WeakRef<KnownSchema>>()
 
 /** The schema of a database at its leader, and what its writes have found out under it. */
 export interface LeaderSchema {
@@ -38,12 +37,12 @@ export const leaderSchema = async (execution: Execution): Promise<LeaderSchema> 
 export const knownSchema = async (execution: Execution): Promise<KnownSchema> => (await leaderSchema(execution)).known
 
 const load = async (execution: Execution): Promise<LeaderSchema> => {
-  const result = await readForAll(execution)
-  const key = JSON.stringify([
-    splitInternalName(execution.database.name).app,
-    result.rows.map((row) => row.map(String)),
-  ])
-  const known = SHARED.get(key) ?? schemaOfRows(result)
+  const { database } = execution
+  const earlier = LATEST.get(database)?.deref()
+  const rows = await readForAll(execution)
+  const key = JSON.stringify([splitInternalName(database.name).app, rows.map((row) => row.map(String))])
+  const known = SHARED.get(key) ?? (await schemaOfRows(rows, earlier))
+  LATEST.set(database, new WeakRef(known))
   SHARED.set(key, known)
   const { entries, chars, charsOfColumn } = COLUMNS_MAX
   return {
@@ -56,10 +55,12 @@ const load = async (execution: Execution): Promise<LeaderSchema> => {
 }
 
 /** Reads the schema once for all waiting requests. The read has its own deadline, so that one request's timeout does not fail the others. */
-const readForAll = async (execution: Execution): Promise<RowsResult> => {
+const readForAll = async (execution: Execution): Promise<RowsResult['rows']> => {
   const deadline = new Deadline(READ_LIMIT_MS)
   try {
-    return await readForWrite({ ...execution, deadline }, QUERY)
+    const rows = await readDefinitions((reads) => readAtLeader({ ...execution, deadline }, 'weak', reads))
+    if (rows === undefined) throw new DbClusterError('INTERNAL', 'a read has no result')
+    return rows
   } catch (thrown) {
     const error = toDbClusterError(thrown)
     if (error.code !== 'TIMEOUT') throw error

@@ -17,7 +17,11 @@ export const readAtLeader = async (
 
 /** Reads rows that a write needs, such as the schema. @throws DbClusterError as {@link readAtLeader} does, or if SQLite reports an error */
 export const readForWrite = async (execution: Execution, statement: ReadStatement): Promise<RowsResult> => {
-  const [outcome] = await readAtLeader(execution, 'weak', { statements: [statement], stopsAtFailure: true })
+  const [outcome] = await readAtLeader(execution, 'weak', {
+    statements: [statement],
+    stopsAtFailure: true,
+    isOwn: true,
+  })
   if (outcome === undefined) throw new DbClusterError('INTERNAL', 'a read has no result')
   if ('error' in outcome) throw outcome.error
   return valuesOf(outcome)

@@ -10,7 +10,6 @@ import {
   isDefinition,
   needsColumns,
   onSchemaCopy,
-  SCHEMA_LIMITS,
   SCHEMA_TEXTS,
   type SchemaSource,
 } from '../reads/describe.js'
@@ -25,15 +24,12 @@ import { readForWrite } from './read-for-write.js'
 export const schemaAtLeader =
   (execution: Execution, isChanged: boolean): SchemaSource =>
   async (statements) => {
-    const { database, deadline, reader } = execution
+    const { database, deadline } = execution
     const lease = isChanged ? undefined : await database.leaseForWrite('weak', deadline)
-    const reads = { statements, stopsAtFailure: false }
-    const found = lease && (await read({ reader, deadline, limits: SCHEMA_LIMITS }, lease, reads))
+    const reads = { statements, stopsAtFailure: false, isOwn: true }
+    const found = lease && (await read(execution, lease, reads))
     if (found !== undefined) return found
-    const { rows } = await readForWrite(
-      { ...execution, limits: { ...execution.limits, ...SCHEMA_LIMITS } },
-      SCHEMA_TEXTS,
-    )
+    const { rows } = await readForWrite(execution, SCHEMA_TEXTS)
     return onSchemaCopy(execution, rows)(statements)
   }
 

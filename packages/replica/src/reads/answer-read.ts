@@ -12,8 +12,8 @@ import type { CheckedStatement } from '../check-statements.js'
 import type { QueryLimits } from '../components.js'
 import { batchResult, type StatementOutcome, transactionResult } from '../results.js'
 import { asWritten, withCatalogAsWritten } from './as-written.js'
-import { DEFINITIONS, schemaOfRows } from './definitions.js'
-import { type ReadSource, type RowsOutcome, readOne } from './read.js'
+import { readDefinitions, schemaOfRows } from './definitions.js'
+import type { ReadSource, RowsOutcome } from './read.js'
 import { readStatement } from './read-statement.js'
 import { readDataVersion, readSchema } from './schema.js'
 
@@ -82,9 +82,9 @@ const readStored = async (
   { stopsAtFailure, withObjects = false }: { readonly stopsAtFailure: boolean; readonly withObjects?: boolean },
 ): Promise<readonly RowsOutcome[] | undefined> => {
   const needsSchema = checked.some(({ plan }) => mayUseVectorIndex(plan))
-  const definitions = needsSchema ? await readOne(source, { sql: DEFINITIONS, params: [] }) : undefined
+  const definitions = needsSchema ? await readDefinitions(source) : undefined
   if (needsSchema && definitions === undefined) return undefined
-  const schema = definitions && schemaOfRows(valuesOf(definitions))
+  const schema = definitions && (await schemaOfRows(definitions))
   const bound = checked.map((statement) => boundOrRefused(statement, withObjects, schema))
   const statements = bound.filter(isAccepted)
   const accepted = statements.length === checked.length ? checked : checked.filter((_, at) => isAccepted(bound[at]))

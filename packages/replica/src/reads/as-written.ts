@@ -10,7 +10,7 @@ import {
   withoutHiddenTable,
 } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
-import { type ReadSource, readOne } from './read.js'
+import { forOwnReads, type ReadSource, readOne } from './read.js'
 
 /** Undoes the node's rewrites in rows of the catalog, so that DDL statements and column defaults appear as the user wrote them. */
 export const asWritten = (rows: RowsResult['rows']): RowsResult['rows'] =>
@@ -26,7 +26,7 @@ export const withCatalogAsWritten = async (
   statements: readonly CheckedStatement[],
 ): Promise<readonly CheckedStatement[] | undefined> => {
   if (!statements.some(({ plan }) => usesCatalogTexts(plan) || listsTables(plan))) return statements
-  const found = await readOne(source, { sql: REWRITTEN_TEXTS_QUERY, params: [] })
+  const found = await readOne(forOwnReads(source), { sql: REWRITTEN_TEXTS_QUERY, params: [] })
   const stored = found && valuesOf(found).rows.map(([sql]) => String(sql))
   const hides = stored?.some((sql) => HIDDEN_TABLES.some((name) => sql.includes(name))) === true
   return (

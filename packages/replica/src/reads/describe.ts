@@ -31,9 +31,6 @@ export const SCHEMA_TEXTS: ReadStatement = {
   params: [],
 }
 
-/** The result limits for the node's own reads of a schema. The limits configured for clients do not apply to these reads. */
-export const SCHEMA_LIMITS = { resultRowsMax: 100_000, resultBytesMax: 32 * 1024 * 1024 }
-
 /**
  * Whether the node must look up a statement's result columns before running it.
  * The node needs the columns to rewrite the statement. The rewrite protects result values that rqlite would otherwise alter.
@@ -48,12 +45,12 @@ export const isDefinition = ({ kind, verb }: StatementPlan): boolean =>
 
 /** Returns a function that runs statements on a schema copy. A reader process builds this empty in-memory database from the DDL in `texts`. */
 export const onSchemaCopy =
-  ({ database, deadline, reader }: Execution, texts: RowsResult['rows']): SchemaSource =>
+  ({ database, deadline, reader, limits }: Execution, texts: RowsResult['rows']): SchemaSource =>
   async (statements) => {
     const file = { path: database.path, run: '', tenant: splitInternalName(database.name).app }
     const lease = { file, released: { aborted: false } }
     const run = (some: readonly ReadStatement[], schema: readonly string[]): ReturnType<typeof read> =>
-      read({ reader, deadline, limits: SCHEMA_LIMITS }, lease, { statements: some, stopsAtFailure: false, schema })
+      read({ reader, deadline, limits }, lease, { statements: some, stopsAtFailure: false, schema, isOwn: true })
     const schema = texts.map(([sql]) => String(sql))
     const together = await run(statements, schema)
     if (together !== undefined) return together

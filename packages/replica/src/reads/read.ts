@@ -11,7 +11,12 @@ import { noteOwnTimes } from '../own-time.js'
 export interface Reads extends Pick<ReadsJob, 'statements' | 'stopsAtFailure' | 'schema'> {
   /** The client's original statements. `read()` records each statement's duration in these objects. Undefined for the node's internal reads. */
   readonly checked?: readonly CheckedStatement[]
+  /** Whether the node reads for itself, so that {@link OWN_LIMITS} apply. @default false */
+  readonly isOwn?: boolean
 }
+
+/** The result limits for the node's own reads, such as those of a schema. The limits configured for clients do not apply to them. */
+export const OWN_LIMITS = { rowsMax: 100_000, bytesMax: 32 * 1024 * 1024 } as const
 
 /** The rows of one statement, or SQLite's error. */
 export type RowsOutcome = JsonRows | RowsResult | { readonly error: DbClusterError }
@@ -38,10 +43,10 @@ export interface ReadContext {
 export const read = async (
   { reader, limits: { resultRowsMax, resultBytesMax }, deadline }: ReadContext,
   { file, released }: HeldLease,
-  { statements, checked, stopsAtFailure, schema }: Reads,
+  { statements, checked, stopsAtFailure, schema, isOwn }: Reads,
 ): Promise<readonly RowsOutcome[] | undefined> => {
   if (released.aborted) throw fileInUse('rqlited needs the file')
-  const limits = { rowsMax: resultRowsMax, bytesMax: resultBytesMax }
+  const limits = isOwn ? OWN_LIMITS : { rowsMax: resultRowsMax, bytesMax: resultBytesMax }
   const [statement] = statements
   const times: number[] = []
   try {
@@ -63,6 +68,12 @@ export const read = async (
     noteOwnTimes(checked, times)
   }
 }
+
+/** Returns a source for the node's own reads. */
+export const forOwnReads =
+  (source: ReadSource): ReadSource =>
+  (reads) =>
+    source({ isOwn: true, ...reads })
 
 /** Runs one read. @returns its rows; undefined if the source cannot answer. @throws DbClusterError if SQLite reports an error */
 export const readOne = async (

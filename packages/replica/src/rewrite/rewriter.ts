@@ -29,6 +29,8 @@ import {
 } from '@dbcluster/sql'
 import {
   CREATE_POOL,
+  checkExpansion,
+  checkSchemaSize,
   fillPool,
   followLosses,
   mayBeMended,
@@ -42,6 +44,7 @@ import type { CheckedStatement } from '../check-statements.js'
 import { STAR } from '../entries/exact-rows.js'
 import type { Execution } from '../execution.js'
 import { atStatement, readFailure } from '../failures.js'
+import { mapInSlices } from '../in-slices.js'
 import { knownSchema } from '../lookups/known-schema.js'
 import type { Atomicity } from '../program.js'
 import { needsColumns } from '../reads/describe.js'
@@ -187,6 +190,7 @@ export class Rewriter {
       }
       if (statement.temporary && 'creates' in statement.temporary)
         checkTemporaryName(statement.temporary.creates, schema)
+      checkExpansion(statement.plan, withTriggers ?? schema)
       const poolNeed = poolNeedOf(statement.plan, withTriggers ?? schema)
       if (poolNeed !== undefined) past = { ...past, changes: false }
       const hints = poolNeed !== undefined || mayDraw(statement.plan) ? this.#hintsOf(index) : undefined
@@ -224,6 +228,7 @@ export class Rewriter {
       const isReliedOn =
         (index < lastInsert && movesDefaults(plan, schema, redefined?.schema)) ||
         (index < lastStar && MAY_FAIL_ON_ROWS.test(plan.verb))
+      const sizeCheck = redefined && checkSchemaSize(statement.plan, schema, redefined.schema)
       const willFail = this.#failing.has(index)
       if (!willFail) schema = renewed?.reduce(afterDefinition, schema) ?? redefined?.schema ?? schema
       let after = renewed?.map(({ sql }) => sql) ?? redefined?.after
@@ -231,6 +236,7 @@ export class Rewriter {
         after = [...CREATE_POOL, ...after]
         hides = true
       }
+      if (sizeCheck !== undefined) after = [...(after ?? []), sizeCheck]
       const { args, randomBytes: drawnBytes } = made
       return Object.assign({}, statement, {
         plan: altered?.plan ?? plan,
@@ -249,7 +255,7 @@ export class Rewriter {
         willFail,
       })
     }
-    const rewritten = statements.map((statement, index) =>
+    const rewriteOrRefuse = (statement: CheckedStatement, index: number): CheckedStatement =>
       atStatement(index, () => {
         try {
           return rewriteOne(staysOnView(statement) ? withVectorSearch(statement, schema, false) : statement, index)
@@ -258,8 +264,8 @@ export class Rewriter {
             throw error
           return Object.assign({}, statement, { refusal: error })
         }
-      }),
-    )
+      })
+    const rewritten = await mapInSlices(statements, rewriteOrRefuse, this.execution.deadline)
     this.#state = { schema: schema === NOTHING_KNOWN ? undefined : schema, past, hasWrites, hides, drawn, losses }
     if (drawn > first.drawn) this.#drawing = rewritten.filter((one) => one.drawnBytes || one.fillsPool).length
     return earlier === undefined ? withLossCheck(rewritten, this.#state) : rewritten

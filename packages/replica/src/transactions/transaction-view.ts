@@ -4,8 +4,9 @@ import type { CheckedStatement } from '../check-statements.js'
 import { readsLastCounts } from '../entries/write-units.js'
 import type { Execution } from '../execution.js'
 import { DEFINITIONS, schemaOfRows } from '../reads/definitions.js'
+import { OWN_LIMITS } from '../reads/read.js'
 import { firstFailure, type StatementOutcome } from '../results.js'
-import { OWN_LIMITS, openView } from '../trials/open-view.js'
+import { openView } from '../trials/open-view.js'
 import { runOnView } from '../trials/run-on-view.js'
 import { BEGIN, outcomeOnView, stepOf } from '../trials/view-steps.js'
 import type { Journal } from './journal.js'
@@ -78,7 +79,7 @@ export class TransactionView {
   /** The schema that the private view shows. The database's schema may have changed since the view was opened. */
   async schema(execution: Execution): Promise<KnownSchema | undefined> {
     const [found] = (await this.#run(execution, { steps: [{ sql: DEFINITIONS }], limits: OWN_LIMITS }))?.outcomes ?? []
-    return found === undefined || 'failure' in found ? undefined : schemaOfRows(found)
+    return found === undefined || 'failure' in found ? undefined : schemaOfRows(found.rows)
   }
 
   /** Discards the view's state. The view is rebuilt from the journal before the next statement runs. */

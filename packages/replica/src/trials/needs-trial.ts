@@ -1,7 +1,8 @@
+import { LIMITS } from '@dbcluster/protocol'
 import { altersColumn, hasPhrase, isRead, type StatementPlan } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
-import type { Effects } from '../lookups/effects.js'
+import type { Effects, Generating } from '../lookups/effects.js'
 import type { LeaderSchema } from '../lookups/known-schema.js'
 import { type Cost, costsOf, HAS_QUERY } from './shape-costs.js'
 
@@ -28,6 +29,7 @@ export const needsTrial = async (
   // A request that mixes reads and writes needs a trial, so that an oversized read result is detected before any write is applied.
   if (statements.some(({ plan, assert }) => plan.kind === 'read' && !plan.explain && assert !== true)) return true
   const plans = statements.map(({ plan }) => plan)
+  if (plans.some((plan) => mayExpand(plan, schema.effects))) return true
   const changedAt = plans.findIndex(({ kind, sql }) => kind === 'ddl' && ADDS_COST.test(sql))
   if (changedAt >= 0 && plans.slice(changedAt + 1).some(touchesRows)) return true
   const costs = plans.map((plan) => plainCost(plan, schema.effects, foreignKeys))
@@ -69,4 +71,22 @@ const plainCost = (plan: StatementPlan, effects: Effects, foreignKeys: boolean):
   if (isParent && effects.children.has(table) && sql.split('(', PASSES_MAX + 3).length > PASSES_MAX + 2)
     return 'unbounded'
   return isInsert ? 'lookups' : 'pass'
+}
+
+/** Whether generated columns may make a statement a huge program, also through indexes or `RETURNING *`. A use takes two characters or more. */
+const mayExpand = (
+  { kind, verb, sql, target = '', isInsert, returning }: StatementPlan,
+  { generating }: Effects,
+): boolean => {
+  if (generating.size === 0) return false
+  const exceeds = (table: Generating | undefined, ownChars: number): boolean =>
+    table !== undefined && (table.expansion * (table.chars + ownChars)) / 2 > LIMITS.generatedTokens
+  if (kind === 'ddl')
+    return (
+      /^(?:CREATE.*INDEX|REINDEX|ALTER)/.test(verb) && [...generating.values()].some((one) => exceeds(one, sql.length))
+    )
+  const table = generating.get(target.toLowerCase())
+  // The values of an INSERT cannot use the columns of its table.
+  const onlyValues = table !== undefined && isInsert && !returning && !/\bconflict\b/i.test(sql)
+  return exceeds(table, onlyValues ? 0 : sql.length)
 }

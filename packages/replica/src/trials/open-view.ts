@@ -1,11 +1,7 @@
 import { splitInternalName } from '@dbcluster/protocol'
 import type { PrivateView, ViewOutcome, ViewStep } from '@dbcluster/reader'
 import type { Execution } from '../execution.js'
-import { SCHEMA_LIMITS } from '../reads/describe.js'
-import { fileInUse } from '../reads/read.js'
-
-/** The result limits for the node's internal queries, which are exempt from the limits for applications. */
-export const OWN_LIMITS = { rowsMax: SCHEMA_LIMITS.resultRowsMax, bytesMax: SCHEMA_LIMITS.resultBytesMax }
+import { fileInUse, OWN_LIMITS } from '../reads/read.js'
 
 /**
  * Opens a private view of the local replica. The caller must close the view.

@@ -5,14 +5,7 @@ import type { Execution } from '../execution.js'
 import { readForWrite } from '../lookups/read-for-write.js'
 import { keptWithSchema, schemaAtLeader } from '../lookups/result-columns.js'
 import type { Program } from '../program.js'
-import {
-  asDefinition,
-  isDefinition,
-  onSchemaCopy,
-  SCHEMA_LIMITS,
-  SCHEMA_TEXTS,
-  type SchemaSource,
-} from '../reads/describe.js'
+import { asDefinition, isDefinition, onSchemaCopy, SCHEMA_TEXTS, type SchemaSource } from '../reads/describe.js'
 import type { RowsOutcome } from '../reads/read.js'
 import { firstFailure, type StatementOutcome } from '../results.js'
 
@@ -62,8 +55,7 @@ export const schemaToKeep = async (
   const plans = statements.map(({ plan }) => plan)
   const first = plans.findIndex(changesRows)
   if (first < 0 || first >= plans.findLastIndex(({ verb }) => /^(?:ALTER|DROP)/.test(verb))) return undefined
-  const limits = { ...execution.limits, ...SCHEMA_LIMITS }
-  return (await readForWrite({ ...execution, limits }, SCHEMA_TEXTS).catch(() => undefined))?.rows
+  return (await readForWrite(execution, SCHEMA_TEXTS).catch(() => undefined))?.rows
 }
 
 /**

@@ -31,8 +31,8 @@ export const checkReferences = (plan: StatementPlan, schema: KnownSchema): strin
 
 /** Whether one of the later statements of a transaction may undo what a DROP TABLE does to other tables. */
 export const mayBeMended = (plan: StatementPlan, schema: KnownSchema, later: readonly StatementPlan[]): boolean => {
-  const tables = childrenOf(plan, schema).map(({ table }) => table)
-  return tables.length > 0 && later.some((one) => namesIn(one).some((name) => tables.includes(name)))
+  const tables = new Set(childrenOf(plan, schema).map(({ table }) => table))
+  return tables.size > 0 && later.some((one) => [...namesIn(one)].some((name) => tables.has(name)))
 }
 
 /**
@@ -47,11 +47,18 @@ export const followLosses = (
   const known = lossesAfter(earlier, plan, schema)
   const children = childrenOf(plan, schema)
   if (children.length === 0) return { losses: known, before: [] }
+  // A row with a negative number says that this statement changes rows.
+  const mark = -1 - known.length
   const changes = `EXISTS(SELECT 1 FROM(${countsOf(children).join(' UNION ALL ')})WHERE n>0)`
+  const isMarked = `EXISTS(SELECT 1 FROM temp.${COUNTS} WHERE loss=${mark})`
   const losses = withDescendants(children, schema)
-  const notes = losses.map(
-    (loss, at) => `INSERT INTO temp.${COUNTS} SELECT ${known.length + at},* FROM(${countsByKey(loss)})WHERE ${changes}`,
-  )
+  const notes = [
+    `INSERT INTO temp.${COUNTS} SELECT ${mark},0,0 WHERE ${changes}`,
+    ...losses.map(
+      (loss, at) =>
+        `INSERT INTO temp.${COUNTS} SELECT ${known.length + at},* FROM(${countsByKey(loss)})WHERE ${isMarked}`,
+    ),
+  ]
   const first = [
     `CREATE TEMP TABLE IF NOT EXISTS ${COUNTS}(loss,key,n,PRIMARY KEY(loss,key))WITHOUT ROWID`,
     `DELETE FROM temp.${COUNTS}`,
@@ -72,11 +79,10 @@ const lossesAfter = (losses: readonly Loss[], plan: StatementPlan, schema: Known
 /** The names in a statement, in the views that it may read, and in the triggers that it may fire. */
 const namesReachedBy = (plan: StatementPlan, { definitions = [] }: KnownSchema): ReadonlySet<string> => {
   const indirect = definitions.filter(({ type }) => type === 'view' || (type === 'trigger' && plan.kind === 'write'))
+  const byTable = groupedBy(indirect, ({ table }) => asciiLower(table))
   const names = new Set(namesIn(plan))
-  for (const name of names) {
-    const reached = indirect.filter(({ table }) => asciiLower(table) === name)
-    for (const inner of reached.flatMap(namesIn)) names.add(inner)
-  }
+  for (const name of names)
+    for (const row of byTable.get(name) ?? []) for (const inner of namesIn(row)) names.add(inner)
   return names
 }
 
@@ -103,19 +109,25 @@ export const lostRowsIn = (message: string): string | undefined => {
 }
 
 const childrenOf = ({ verb, target, explain }: StatementPlan, schema: KnownSchema): readonly Loss[] =>
-  verb !== 'DROP TABLE' || target === undefined || explain ? [] : keysTo(asciiLower(target), schema)
+  verb !== 'DROP TABLE' || target === undefined || explain
+    ? []
+    : keysOf(schema, asciiLower(target)).map(({ loss }) => loss)
 
-const keysTo = (parent: string, schema: KnownSchema): readonly Loss[] =>
-  [...schema].flatMap(([table, { references }]) =>
-    references
-      .filter(({ to }) => to === parent && table !== parent)
-      .map(({ columns }) => ({ table, columns, state: 'unread' as const })),
-  )
+/** The foreign keys to other tables. @param parent leaves out the keys to all tables but this one */
+const keysOf = (schema: KnownSchema, parent?: string): readonly { readonly to: string; readonly loss: Loss }[] => {
+  const keys: { to: string; loss: Loss }[] = []
+  schema.forEach(({ references }, table) => {
+    for (const { to, columns } of references)
+      if (to === (parent ?? to) && to !== table) keys.push({ to, loss: { table, columns, state: 'unread' } })
+  })
+  return keys
+}
 
 const withDescendants = (children: readonly Loss[], schema: KnownSchema): readonly Loss[] => {
   const [losses, tables] = [[...children], new Set(children.map(({ table }) => table))]
+  const byParent = groupedBy(keysOf(schema), ({ to }) => to)
   for (const parent of tables) {
-    for (const loss of keysTo(parent, schema)) {
+    for (const { loss } of byParent.get(parent) ?? []) {
       losses.push(loss)
       tables.add(loss.table)
     }
@@ -123,9 +135,26 @@ const withDescendants = (children: readonly Loss[], schema: KnownSchema): readon
   return losses
 }
 
-const namesIn = ({ sql }: { readonly sql: string }): readonly string[] => {
-  const source = new Source(sql)
-  return source.tokens.map((_, at) => asciiLower(source.unquoted(at)))
+const groupedBy = <T>(items: readonly T[], keyOf: (item: T) => string): ReadonlyMap<string, readonly T[]> => {
+  const groups = new Map<string, T[]>()
+  for (const item of items) {
+    const group = groups.get(keyOf(item)) ?? []
+    group.push(item)
+    groups.set(keyOf(item), group)
+  }
+  return groups
+}
+
+/** Each DROP TABLE of a transaction needs the names of all later statements. */
+const NAMES = new WeakMap<object, ReadonlySet<string>>()
+
+const namesIn = (text: { readonly sql: string }): ReadonlySet<string> => {
+  const known = NAMES.get(text)
+  if (known !== undefined) return known
+  const source = new Source(text.sql)
+  const names = new Set(source.tokens.map((_, at) => asciiLower(source.unquoted(at))))
+  NAMES.set(text, names)
+  return names
 }
 
 /** With the table's name, a column that is gone is an error, and no text. */
@@ -139,8 +168,8 @@ const refers = (loss: Loss): string => {
 
 /** For each table, a query for its rows that have one of these keys. */
 const countsOf = (losses: readonly Loss[]): readonly string[] =>
-  [...new Set(losses.map(({ table }) => table))].map((table) => {
-    const where = losses.filter((loss) => loss.table === table).map(refers)
+  [...groupedBy(losses, ({ table }) => table)].map(([table, own]) => {
+    const where = own.map(refers)
     return `SELECT count(*)AS n,${quoteString(table)}AS t FROM ${quoteIdentifier(table)} WHERE ${chained(where, ' OR ')}`
   })
 

@@ -1,11 +1,11 @@
 import { asciiLower } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
-import { child, childrenOf } from '../syntax/node.js'
 import { tryParse } from '../syntax/parse.js'
 import { withoutGuards } from './guards.js'
 import type { KnownSchema } from './known-schema.js'
 import type { SchemaRow } from './schema-row.js'
 import { plainInsertsOf } from './stored-trigger.js'
+import { reachedFrom, writeGraphOf } from './write-graph.js'
 
 /*
  * A trigger may call last_insert_rowid() after an insert of its own. But that insert sets no rowid in a view, in a table without rowids, or if
@@ -41,12 +41,12 @@ const reachOf = (definitions: readonly SchemaRow[], schema: KnownSchema): Reach 
   const callers = triggers.filter(({ sql }) => CALL.test(sql))
   if (callers.length === 0) return null
   const mayIgnore = triggers.some(({ sql }) => IGNORES.test(sql))
-  const causes = causesOf(definitions)
-  const reaching = (ends: readonly SchemaRow[]): ReadonlySet<string> => {
-    const tables = new Set(ends.map(({ table }) => asciiLower(table)))
-    for (const table of tables) for (const cause of causes.get(table) ?? []) tables.add(cause)
-    return tables
-  }
+  const { causes } = writeGraphOf(definitions)
+  const reaching = (ends: readonly SchemaRow[]): ReadonlySet<string> =>
+    reachedFrom(
+      ends.map(({ table }) => asciiLower(table)),
+      causes,
+    )
   return {
     ifIgnoring: reaching(callers),
     always: reaching(callers.filter(({ sql }) => mayIgnore || !setsRowidFirst(sql, schema))),
@@ -59,19 +59,4 @@ const setsRowidFirst = (sql: string, schema: KnownSchema): boolean => {
   if (tree === undefined) return false
   const set = plainInsertsOf(tree).find((insert) => schema.get(tree.nameOf(insert))?.surelyInserts === true)
   return tree.all('call').every((call) => !CALL.test(tree.nameOf(call)) || (set !== undefined && set.end <= call.from))
-}
-
-/** For each table, the tables whose triggers write it, and the parents of its foreign keys with actions. */
-const causesOf = (definitions: readonly SchemaRow[]): ReadonlyMap<string, ReadonlySet<string>> => {
-  const causes = new Map<string, Set<string>>()
-  const add = (written: string, cause: string): unknown =>
-    causes.set(written, (causes.get(written) ?? new Set<string>()).add(cause))
-  for (const { type, table, sql } of definitions) {
-    const tree = type === 'trigger' || /references/i.test(sql) ? tryParse(sql) : undefined
-    if (tree === undefined) continue
-    for (const write of childrenOf(tree.root, 'insert', 'update', 'delete')) add(tree.nameOf(write), asciiLower(table))
-    for (const key of tree.all('references'))
-      if (child(key, 'action') !== undefined) add(asciiLower(table), tree.nameOf(child(key, 'name')))
-  }
-  return causes
 }

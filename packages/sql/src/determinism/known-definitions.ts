@@ -1,4 +1,4 @@
-import { asciiLower, quoteIdentifier, quoteString } from '../identifier.js'
+import { asciiLower, quoteIdentifier, quoteString, sameName } from '../identifier.js'
 import { type PlanLimits, planStatement, type StatementPlan } from '../plan.js'
 import { applyEdits } from '../syntax/edits.js'
 import { child } from '../syntax/node.js'
@@ -10,6 +10,7 @@ import type { Tree } from '../syntax/tree.js'
 import { type KnownSchema, ROWID_NAMES, tablesAfter, withDefinitions } from './known-schema.js'
 import { otherTriggersSql } from './marker.js'
 import type { SchemaRow } from './schema-row.js'
+import { checkSchemaChars } from './schema-size.js'
 import { storedTrigger } from './stored-trigger.js'
 import { refuse } from './volatile.js'
 
@@ -28,10 +29,12 @@ interface RedefineOptions {
 }
 
 /** The schema after a definition, for the statements behind it in the same request. */
-export const afterDefinition = (schema: KnownSchema, plan: StatementPlan): KnownSchema =>
-  plan.kind !== 'ddl' || plan.target === undefined
-    ? schema
-    : withDefinitions(tablesAfter(schema, plan), definitionsAfter(schema.definitions ?? [], plan))
+export const afterDefinition = (schema: KnownSchema, plan: StatementPlan): KnownSchema => {
+  if (plan.kind !== 'ddl' || plan.target === undefined) return schema
+  const [tables, definitions] = [tablesAfter(schema, plan), definitionsAfter(schema.definitions ?? [], plan)]
+  // Other tables are a new map already.
+  return tables === schema ? withDefinitions(schema, definitions) : Object.assign(tables, { definitions })
+}
 
 /**
  * As {@link afterDefinition}, and keeps triggers in step with the tables that they write.
@@ -46,10 +49,11 @@ export const redefine = (
 ): Redefinition => {
   const changed = changedTable(plan)
   if (changed === undefined) return { schema: expected, after: [] }
-  const others = (expected.definitions ?? []).filter((one) => !isTrigger(one))
   const found = triggers ?? (expected.definitions ?? []).filter(isTrigger)
+  if (triggers === undefined && found.length === 0) return { schema: expected, after: [] }
+  const mention = mentionOf(changed)
   const renewed = found.flatMap((trigger) =>
-    mentions(trigger, changed) ? (renew(trigger, before, expected) ?? []) : trigger,
+    mention.test(trigger.sql) ? (renew(trigger, before, expected) ?? []) : trigger,
   )
   // This fails, and its error has the real texts.
   if (renewed.length < found.length) return { schema: expected, after: [`SELECT ${otherTriggersSql(ALL_TRIGGERS)}`] }
@@ -57,9 +61,11 @@ export const redefine = (
   const tables = new Set<string>()
   const moved = renewed.filter((trigger, at) => {
     if (trigger !== found[at]) tables.add(asciiLower(trigger.table))
-    return tables.has(asciiLower(trigger.table))
+    return tables.size > 0 && tables.has(asciiLower(trigger.table))
   })
-  const schema = withDefinitions(expected, [...others, ...renewed.filter((one) => !moved.includes(one)), ...moved])
+  if (triggers === undefined && moved.length === 0) return { schema: expected, after: [] }
+  const [others, isMoved] = [(expected.definitions ?? []).filter((one) => !isTrigger(one)), new Set(moved)]
+  const schema = withDefinitions(expected, [...others, ...renewed.filter((one) => !isMoved.has(one)), ...moved])
   if (moved.length === 0) return { schema, after: [] }
   // Defaults and errors are texts of the tenant's too, so each trigger goes through every check again.
   const replacements = moved.flatMap(({ name, sql }) => {
@@ -115,10 +121,9 @@ const changedTable = ({ kind, verb, target, sql }: StatementPlan): string | unde
 const definitionsAfter = (known: readonly SchemaRow[], plan: StatementPlan): readonly SchemaRow[] => {
   const { verb, target: name = '', sql } = plan
   const type = verb.split(' ').at(-1)?.toLowerCase() ?? ''
-  const isIt = (one: SchemaRow): boolean => one.type === type && asciiLower(one.name) === asciiLower(name)
+  const isIt = (one: SchemaRow): boolean => one.type === type && sameName(one.name, name)
   if (verb === 'ALTER TABLE') return afterAlter(known, asciiLower(name), parse(sql))
-  const isOnIt = (one: SchemaRow): boolean =>
-    ['table', 'view'].includes(type) && asciiLower(one.table) === asciiLower(name)
+  const isOnIt = (one: SchemaRow): boolean => (type === 'table' || type === 'view') && sameName(one.table, name)
   if (verb.startsWith('DROP')) return known.filter((one) => !isIt(one) && !isOnIt(one))
   if (known.some(isIt)) return known
   if (type === 'table') return [...known, { type, name, table: name, sql }]
@@ -137,20 +142,25 @@ const FOLLOWED_MAX_CHARS = 8 * 1024
 const afterAlter = (known: readonly SchemaRow[], table: string, alter: Tree): readonly SchemaRow[] => {
   const { action, column, to } = alterationOf(alter)
   const isAddedTo = (one: SchemaRow): boolean =>
-    one.type === 'table' && asciiLower(one.name) === table && one.sql.length <= FOLLOWED_MAX_CHARS
+    one.type === 'table' && sameName(one.name, table) && one.sql.length <= FOLLOWED_MAX_CHARS
   if (action === 'addColumn')
     return known.map((one) => (isAddedTo(one) ? { ...one, sql: withAddedColumn(asStored(one.sql), alter) } : one))
   if (to === undefined) return known
   const isTable = column === undefined
   const old = isTable ? table : alter.nameOf(column)
   const name = alter.writtenName(to)
+  const [mention, quoted] = [mentionOf(table), quoteIdentifier(name)]
+  let addedChars = 0
   return known.map((one) => {
-    if (!mentions(one, table)) return one
+    if (!mention.test(one.sql)) return one
     const source = new Source(one.sql)
     const edits = source.tokens.flatMap(({ type, start, end }, token) => {
       const isBare = !isTable && type === 'word' && alter.type(to.from) === 'word'
-      return source.name(token) === old ? [{ start, end, text: isBare ? name : quoteIdentifier(name) }] : []
+      return source.name(token) === old ? [{ start, end, text: isBare ? name : quoted }] : []
     })
+    // A long name in many places could fill the memory before the whole schema is checked.
+    addedChars += edits.length * (name.length - old.length)
+    checkSchemaChars(addedChars)
     const renamed = (own: string): string => (isTable && asciiLower(own) === table ? name : own)
     const names = { name: one.type === 'table' ? renamed(one.name) : one.name, table: renamed(one.table) }
     return { type: one.type, sql: applyEdits(one.sql, edits), isEstimate: true, ...names }
@@ -159,6 +169,12 @@ const afterAlter = (known: readonly SchemaRow[], table: string, alter: Tree): re
 
 const isTrigger = ({ type }: SchemaRow): boolean => type === 'trigger'
 
-/** A cheap test, which also finds the name within others. Quotes within a name may be doubled in the text. */
-const mentions = ({ sql }: SchemaRow, name: string): boolean =>
-  sql.toLowerCase().includes(name.toLowerCase().split(/["'`]/, 1)[0] ?? '')
+/** Enough to tell names apart. */
+const MENTION_MAX_CHARS = 64
+
+/** A cheap test for texts that may have a name. It looks for the name's first word, because quotes within a name may be doubled. */
+const mentionOf = (name: string): RegExp => {
+  const word = /\w+/.exec(name)?.[0] ?? ''
+  const isWhole = word.length <= MENTION_MAX_CHARS
+  return new RegExp(word && `\\b${word.slice(0, MENTION_MAX_CHARS)}${isWhole ? '\\b' : ''}`, 'i')
+}

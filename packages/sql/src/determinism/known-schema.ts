@@ -1,6 +1,7 @@
 import { asciiLower, quoteIdentifier, sameName } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
 import { refusal, shown } from '../refusals.js'
+import { generatedSizesOf } from '../syntax/generated-sizes.js'
 import { child, childrenOf, type Node } from '../syntax/node.js'
 import { parse, tryParse } from '../syntax/parse.js'
 import {
@@ -13,7 +14,8 @@ import {
   type Reference,
 } from '../syntax/table-definition.js'
 import type { Tree } from '../syntax/tree.js'
-import type { SchemaRow } from './schema-row.js'
+import { type DefinitionLinks, linksIn } from './definition-links.js'
+import { perRow, type SchemaRow } from './schema-row.js'
 import { volatileDefaultOf } from './volatile.js'
 
 /** A column whose default differs by time or call. */
@@ -40,6 +42,8 @@ export interface KnownTable {
   readonly keyHasCollation?: boolean
   /** The declared type of each column, by its name in lower case; empty if it has none. */
   readonly types?: ReadonlyMap<string, string>
+  /** The tokens that one use of each virtual generated column adds to a statement. @default it has no such column @internal */
+  readonly generatedSizes?: ReadonlyMap<string, number> | undefined
   /** Its foreign keys that change its rows when those that they refer to are deleted. */
   readonly references: readonly Reference[]
 }
@@ -56,20 +60,32 @@ export const withDefinitions = (
   definitions: readonly SchemaRow[],
 ): KnownSchema => Object.assign(new Map(tables), { definitions })
 
+/** What the text of one definition tells. */
+export interface DefinitionFacts extends DefinitionLinks {
+  /** Undefined unless it defines a table. */
+  readonly table: KnownTable | undefined
+  /** Whether it is a trigger that can skip a row. */
+  readonly skipsRows: boolean
+}
+
+/** Parses a definition, once for each row. */
+export const factsOf: (row: SchemaRow) => DefinitionFacts = perRow(({ type, sql }) => {
+  const tree = type === 'table' || type === 'trigger' ? tryParse(sql) : undefined
+  return {
+    table: type === 'table' ? tableIn(tree, []) : undefined,
+    skipsRows: type === 'trigger' && skipsRows(sql),
+    ...linksIn(tree),
+  }
+})
+
 /** What the rows of sqlite_schema tell. */
 export const knownSchemaOf = (rows: readonly SchemaRow[]): KnownSchema => {
-  const ignoring = new Set(
-    rows.filter(({ type, sql }) => type === 'trigger' && skipsRows(sql)).map(({ table }) => asciiLower(table)),
-  )
-  const tables = rows.filter(({ type }) => type === 'table')
-  return withDefinitions(
-    tables.map(({ name, sql }) => {
-      const table = knownTableOf(sql)
-      const key = asciiLower(name)
-      return [key, ignoring.has(key) ? { ...table, surelyInserts: false } : table] as const
-    }),
-    rows,
-  )
+  const ignoring = new Set(rows.filter((row) => factsOf(row).skipsRows).map(({ table }) => asciiLower(table)))
+  const tables = rows.flatMap((row) => {
+    const [{ table }, key] = [factsOf(row), asciiLower(row.name)]
+    return table === undefined ? [] : [[key, ignoring.has(key) ? { ...table, surelyInserts: false } : table] as const]
+  })
+  return withDefinitions(tables, rows)
 }
 
 /** Whether a name in lower case is that of a view. */
@@ -77,9 +93,7 @@ export const isView = (schema: KnownSchema, name: string): boolean => viewText(s
 
 /** The definition of the view with this name in lower case. */
 export const viewText = (schema: KnownSchema, name: string): string | undefined =>
-  schema.has(name)
-    ? undefined
-    : schema.definitions?.find((one) => one.type === 'view' && asciiLower(one.name) === name)?.sql
+  schema.has(name) ? undefined : schema.definitions?.find((one) => one.type === 'view' && sameName(one.name, name))?.sql
 
 /** The columns that identify a row of a table, as SQL with the table's alias. @throws DbClusterError as {@link rowidNameOf} does */
 export const keyOf = (
@@ -130,8 +144,10 @@ const withUnknownColumns = (tree: Tree | undefined, sources: Iterable<KnownTable
  * What the text of a CREATE TABLE tells; stored defaults are read as what they stand for.
  * @param sources the tables that a `CREATE TABLE … AS` may read
  */
-export const knownTableOf = (sql: string, sources: Iterable<KnownTable> = []): KnownTable => {
-  const tree = tryParse(sql)
+export const knownTableOf = (sql: string, sources: Iterable<KnownTable> = []): KnownTable =>
+  tableIn(tryParse(sql), sources)
+
+const tableIn = (tree: Tree | undefined, sources: Iterable<KnownTable>): KnownTable => {
   const columns = tree === undefined ? [] : columnsOf(tree)
   // A virtual table: FTS keeps its rows under rowids that it lets SQLite choose.
   if (tree === undefined || columns.length === 0) return withUnknownColumns(tree, sources)
@@ -154,6 +170,7 @@ export const knownTableOf = (sql: string, sources: Iterable<KnownTable> = []): K
       childrenOf(child(tree.root, 'primaryKey'), 'sortTerm').some(hasCollation) && { keyHasCollation: true }),
     types: new Map(columns.map(({ name, type }) => [asciiLower(name), type])),
     references: changingReferencesOf(tree),
+    generatedSizes: generatedSizesOf(tree),
   }
 }
 
@@ -174,16 +191,16 @@ export const tablesAfter = (schema: KnownSchema, plan: StatementPlan): KnownSche
   if (plan.kind !== 'ddl' || plan.target === undefined) return schema
   const name = asciiLower(plan.target)
   const known = schema.get(name)
-  const next = new Map(schema)
   switch (plan.verb) {
     case 'CREATE TABLE':
     case 'CREATE VIRTUAL TABLE':
-      return known === undefined ? next.set(name, knownTableOf(plan.sql, schema.values())) : schema
-    case 'DROP TABLE':
-      next.delete(name)
-      return next
+      return known === undefined ? new Map(schema).set(name, knownTableOf(plan.sql, schema.values())) : schema
+    case 'DROP TABLE': {
+      const next = new Map(schema)
+      return next.delete(name) ? next : schema
+    }
     case 'ALTER TABLE':
-      return known === undefined ? schema : afterAlter(next, name, known, parse(plan.sql))
+      return known === undefined ? schema : afterAlter(new Map(schema), name, known, parse(plan.sql))
     case 'CREATE TRIGGER':
       if (!skipsRows(plan.sql)) return schema
       return new Map([...schema].map(([key, table]) => [key, { ...table, surelyInserts: false }]))
@@ -241,6 +258,7 @@ const afterAlter = (next: Map<string, KnownTable>, name: string, known: KnownTab
 const withNewName = (schema: KnownSchema, from: string, to: string): KnownSchema =>
   new Map(
     [...schema].map(([name, table]) => {
+      if (!table.references.some((one) => one.to === from)) return [name, table]
       const references = table.references.map((one) => (one.to === from ? { ...one, to } : one))
       return [name, { ...table, references }]
     }),

@@ -1,12 +1,11 @@
 import { toHex } from '../hex.js'
 import { asciiLower } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
-import { child, childrenOf } from '../syntax/node.js'
-import { tryParse } from '../syntax/parse.js'
 import type { KnownSchema } from './known-schema.js'
 import { shortageSql } from './marker.js'
 import { DRAWN_TABLE, POOL_TABLE } from './pool-tables.js'
 import type { SchemaRow } from './schema-row.js'
+import { reachedFrom, type WriteGraph, writeGraphOf } from './write-graph.js'
 
 /*
  * A trigger has no arguments, so it takes its random values from a hidden table, the pool. The node fills the pool before each write
@@ -53,45 +52,50 @@ export const fillPool = (random: Uint8Array, { bytes }: PoolNeed): readonly stri
   ]
 }
 
-/** By the table that is written. Null for a schema in which no trigger uses the pool, as most are. */
-const NEEDS = new WeakMap<readonly SchemaRow[], Map<string, PoolNeed | undefined> | null>()
+/** The use of the pool in one schema. Its keys are tables, in lower case. */
+interface PoolUse {
+  readonly graph: WriteGraph
+  /** What a table's own triggers take. */
+  readonly own: ReadonlyMap<string, PoolNeed>
+  /** The tables whose writes reach such triggers. */
+  readonly reaching: ReadonlySet<string>
+  /** What a write takes, once that is known. */
+  readonly needs: Map<string, PoolNeed>
+}
+
+/** Null for a schema in which no trigger uses the pool, as most are. */
+const USES = new WeakMap<readonly SchemaRow[], PoolUse | null>()
+const NO_NEED: PoolNeed = { calls: 0, bytes: 1 }
 
 /** Undefined if a statement reaches no trigger with random values. It follows triggers and the actions of foreign keys, whatever their events are. */
 export const poolNeedOf = (plan: StatementPlan, { definitions }: KnownSchema): PoolNeed | undefined => {
   if (definitions === undefined || (plan.kind !== 'write' && plan.verb !== 'DROP TABLE')) return undefined
-  let needs = NEEDS.get(definitions)
-  if (needs === undefined) {
-    needs = definitions.some(({ type, sql }) => type === 'trigger' && usesPool(sql)) ? new Map() : null
-    NEEDS.set(definitions, needs)
+  let use = USES.get(definitions)
+  if (use === undefined) {
+    use = poolUseOf(definitions)
+    USES.set(definitions, use)
   }
-  const table = needs && asciiLower(plan.target ?? '')
-  if (needs === null || table === null) return undefined
-  if (!needs.has(table) && definitions.some((one) => asciiLower(one.table) === table))
-    needs.set(table, needOf(table, definitions))
+  if (use === null) return undefined
+  const [{ graph, own, reaching, needs }, table] = [use, asciiLower(plan.target ?? '')]
+  if (reaching.has(table) && !needs.has(table))
+    needs.set(table, [...reachedFrom([table], graph.effects)].map((one) => own.get(one) ?? NO_NEED).reduce(together))
   return needs.get(table)
 }
 
-const needOf = (written: string, definitions: readonly SchemaRow[]): PoolNeed | undefined => {
-  const tables = new Set([written])
-  const sizes: number[] = []
-  for (const table of tables) {
-    for (const definition of definitions) {
-      const { type, sql } = definition
-      if (type === 'table' && followsChangesOf(table, sql)) tables.add(asciiLower(definition.name))
-      if (type !== 'trigger' || asciiLower(definition.table) !== table) continue
-      for (const [, digits] of usesPool(sql) ? sql.matchAll(DIGITS) : []) sizes.push(Number(digits) >> 1)
-      const tree = tryParse(sql)
-      for (const write of childrenOf(tree?.root, 'insert', 'update', 'delete')) tables.add(tree?.nameOf(write) ?? '')
-    }
+const poolUseOf = (definitions: readonly SchemaRow[]): PoolUse | null => {
+  const own = new Map<string, PoolNeed>()
+  for (const { type, table, sql } of definitions) {
+    if (type !== 'trigger' || !usesPool(sql)) continue
+    const name = asciiLower(table)
+    for (const [, digits] of sql.matchAll(DIGITS))
+      own.set(name, together(own.get(name) ?? NO_NEED, { calls: 1, bytes: Number(digits) >> 1 }))
   }
-  const bytes = sizes.reduce((most, size) => Math.max(most, size), 1)
-  return sizes.length === 0 ? undefined : { calls: sizes.length, bytes: Math.min(bytes, POOL_VALUE_MAX_BYTES) }
+  if (own.size === 0) return null
+  const graph = writeGraphOf(definitions)
+  return { graph, own, reaching: reachedFrom(own.keys(), graph.causes), needs: new Map() }
 }
 
-/** Whether a table has a foreign key with an action to this parent. */
-const followsChangesOf = (parent: string, sql: string): boolean => {
-  const mayRefer = /references/i.test(sql) && asciiLower(sql).includes(parent.split(/["'`]/, 1)[0] ?? '')
-  const tree = mayRefer ? tryParse(sql) : undefined
-  const keys = tree?.all('references').filter((key) => tree.nameOf(child(key, 'name')) === parent) ?? []
-  return keys.some((key) => child(key, 'action') !== undefined)
-}
+const together = (one: PoolNeed, other: PoolNeed): PoolNeed => ({
+  calls: one.calls + other.calls,
+  bytes: Math.min(Math.max(one.bytes, other.bytes), POOL_VALUE_MAX_BYTES),
+})

@@ -8,3 +8,16 @@ export interface SchemaRow {
   /** The text is what the node expects after a RENAME of the same request. SQLite may have changed it differently. */
   readonly isEstimate?: boolean
 }
+
+/** Computes something once for each row. The schemas before and after a definition share their other rows. */
+export const perRow = <T extends object | boolean>(compute: (row: SchemaRow) => T): ((row: SchemaRow) => T) => {
+  const known = new WeakMap<SchemaRow, T>()
+  return (row) => {
+    let value = known.get(row)
+    if (value === undefined) {
+      value = compute(row)
+      known.set(row, value)
+    }
+    return value
+  }
+}

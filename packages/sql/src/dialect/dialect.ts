@@ -1,7 +1,7 @@
 import type { SqlArgument } from '@dbcluster/protocol'
 import { type BoundPlan, typedArguments } from '../bind.js'
 import type { KnownSchema } from '../determinism/known-schema.js'
-import type { SchemaRow } from '../determinism/schema-row.js'
+import { perRow, type SchemaRow } from '../determinism/schema-row.js'
 import { MAY_BE_RANDOM } from '../determinism/volatile-names.js'
 import { asciiLower } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
@@ -107,7 +107,7 @@ export class Dialect {
     if (callers.length === 0) return false
     const engine = this.engine()
     // An earlier release imported such tables, indexes and triggers.
-    if (callers.some(({ type, sql }) => type !== 'view' && missingCall(sql, engine) !== undefined)) return true
+    if (callers.some((row) => row.type !== 'view' && missingCall(row, engine) !== undefined)) return true
     const views = [...unusableViews(definitions, engine).keys()]
     // ALTER TABLE compiles all views.
     return plans.some(({ verb, sql }) => views.some((view) => verb === 'ALTER TABLE' || asciiLower(sql).includes(view)))
@@ -117,7 +117,7 @@ export class Dialect {
   #callers(definitions: readonly SchemaRow[]): readonly SchemaRow[] {
     let callers = this.#knownCallers.get(definitions)
     if (callers === undefined) {
-      callers = definitions.filter(({ sql }) => MAY_LACK.test(sql) && missingCall(sql, OLDEST_ENGINE) !== undefined)
+      callers = definitions.filter(mayLackFunction)
       this.#knownCallers.set(definitions, callers)
     }
     return callers
@@ -159,3 +159,5 @@ const withPlan = <Given extends BoundPlan>(given: Given, plan: StatementPlan): G
   plan === given.plan
     ? given
     : { ...given, plan, args: typedArguments(given.plan, given.args).slice(0, plan.parameters.count) }
+
+const mayLackFunction = perRow((row) => MAY_LACK.test(row.sql) && missingCall(row, OLDEST_ENGINE) !== undefined)

@@ -1,4 +1,4 @@
-import type { SchemaRow } from '../determinism/schema-row.js'
+import { perRow, type SchemaRow } from '../determinism/schema-row.js'
 import { asciiLower } from '../identifier.js'
 import { child } from '../syntax/node.js'
 import { tryParse } from '../syntax/parse.js'
@@ -12,20 +12,26 @@ import { missingFunction } from './missing-functions.js'
  */
 export const unusableViews = (definitions: readonly SchemaRow[], engine: Engine): ReadonlyMap<string, string> => {
   const views = new Map<string, string>()
-  for (const { type, name, sql } of definitions) {
-    if (type !== 'view') continue
-    const missing = missingCall(sql, engine) ?? views.get(usedView(sql, views) ?? '')
-    if (missing !== undefined) views.set(asciiLower(name), missing)
+  for (const row of definitions) {
+    if (row.type !== 'view') continue
+    const missing = missingCall(row, engine) ?? views.get(usesOf(row).tables.find((one) => views.has(one)) ?? '')
+    if (missing !== undefined) views.set(asciiLower(row.name), missing)
   }
   return views
 }
 
-/** The first function that a statement calls, and an engine lacks. */
-export const missingCall = (sql: string, engine: Engine): string | undefined => {
+/** The first function that a definition calls, and an engine lacks. */
+export const missingCall = (row: SchemaRow, engine: Engine): string | undefined =>
+  usesOf(row).calls.find((name) => missingFunction(engine, name) !== undefined)
+
+const usesOf = perRow(({ sql }) => {
   const tree = tryParse(sql)
-  const tables = tree?.all('table').flatMap((node) => (child(node, 'list') ? tree.nameOf(node) : [])) ?? []
-  return [...functionsOf(tree), ...tables].find((name) => missingFunction(engine, name) !== undefined)
-}
+  const tableCalls = tree?.all('table').flatMap((node) => (child(node, 'list') ? tree.nameOf(node) : [])) ?? []
+  return { calls: [...new Set([...functionsOf(tree), ...tableCalls])], tables: [...new Set(tablesOf(tree))] }
+})
+
+const tablesOf = (tree: Tree | undefined): readonly string[] =>
+  tree?.all('table').flatMap((table) => (tree.commonTableOf(table) ? [] : tree.nameOf(table))) ?? []
 
 /** The functions that a statement calls, also by the operator REGEXP, in lower case. Table-valued ones are left out. */
 export const calledFunctions = (sql: string): readonly string[] => [...new Set(functionsOf(tryParse(sql)))]
@@ -37,8 +43,5 @@ const functionsOf = (tree: Tree | undefined): readonly string[] =>
   }) ?? []
 
 /** The first of these views that a statement reads. */
-export const usedView = (sql: string, views: ReadonlyMap<string, string>): string | undefined => {
-  const tree = views.size === 0 ? undefined : tryParse(sql)
-  const use = tree?.all('table').find((table) => views.has(tree.nameOf(table)) && !tree.commonTableOf(table))
-  return use && tree?.nameOf(use)
-}
+export const usedView = (sql: string, views: ReadonlyMap<string, string>): string | undefined =>
+  views.size === 0 ? undefined : tablesOf(tryParse(sql)).find((name) => views.has(name))

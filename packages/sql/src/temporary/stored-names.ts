@@ -1,6 +1,6 @@
 import { isFromQuery, moduleOption } from '../definition.js'
 import type { KnownSchema } from '../determinism/known-schema.js'
-import type { SchemaRow } from '../determinism/schema-row.js'
+import { perRow } from '../determinism/schema-row.js'
 import { asciiLower } from '../identifier.js'
 import { refusal, shown } from '../refusals.js'
 import { child } from '../syntax/node.js'
@@ -51,13 +51,7 @@ export const checkTemporaryName = (name: string, { definitions = [] }: KnownSche
 }
 
 /** Each definition is parsed once, however many temporary objects follow. */
-const KNOWN_NAMES = new WeakMap<SchemaRow, ReadonlySet<string>>()
-
-const namesOf = (row: SchemaRow): ReadonlySet<string> => {
-  const known = KNOWN_NAMES.get(row)
-  if (known !== undefined) return known
-  const tree = tryParse(row.sql)
-  const names = new Set([asciiLower(row.name), ...(tree === undefined ? [] : storedNames(tree))])
-  KNOWN_NAMES.set(row, names)
-  return names
-}
+const namesOf = perRow(({ name, sql }): ReadonlySet<string> => {
+  const tree = tryParse(sql)
+  return new Set([asciiLower(name), ...(tree === undefined ? [] : storedNames(tree))])
+})
