@@ -18,6 +18,7 @@ import { addressOf, allContainers, logOf, removeAll, startEngine, withControlGro
 import { buildImage, buildReleaseImage, copyRelease, imageFaults, importBase, makeDebian } from './containers/image.mjs'
 import { Play } from './containers/play.mjs'
 import { Pods } from './containers/pods.mjs'
+import { updateFaults } from './containers/updates.mjs'
 import { runInside } from './machines/start-machines.mjs'
 
 /** The programs, and where to get them. */
@@ -96,6 +97,7 @@ const PARTS = {
 
   async chart(context) {
     await context.step('helm lint passes, and wrong values are refused', lintFaults)
+    await context.step('update-nodes.sh replaces a broken pod before a ready one', () => updateFaults(context.dir))
     await playAll(context.playWith(await podsOf(context, 'IPv4', ['zone-a', 'zone-b', 'zone-c'])), 3)
   },
 

@@ -44,14 +44,38 @@ const REFUSED = [
 
 const withValues = (values) => [CHART, ...[...NEEDED, ...values].map((value) => `--set=${value}`)]
 
+/** What keeps a majority and the backups safe: values, and what the manifests must and must not have with them. */
+const PROMISES = [
+  [[], /updateStrategy:\s+type: OnDelete/, /type: RollingUpdate/],
+  [['updateStrategy=RollingUpdate'], /type: RollingUpdate/, /rollingUpdate: null/],
+  [[], /podAntiAffinity:\s+requiredDuringScheduling/, /minDomains|initContainers/],
+  [['machines.required=false'], /podAntiAffinity:\s+preferredDuringScheduling/, /requiredDuringScheduling/],
+  [['zones.required=true'], /DoNotSchedule\s+minDomains: 3/, /ScheduleAnyway/],
+  [[], /readinessProbe:.*initialDelaySeconds: 35/s, /initContainers/],
+  [
+    ['backup.existingClaim=backups'],
+    /initContainers:.*test -w \/mnt\/backups/s,
+    /initContainers:.*lifecycle:.* containers:/s,
+  ],
+]
+
+const brokenPromises = () =>
+  PROMISES.flatMap(([values, wanted, unwanted]) => {
+    const manifests = run('helm', ['template', 'dbcluster', ...withValues(values)])
+    return wanted.test(manifests) && !unwanted.test(manifests)
+      ? []
+      : [`[${values}] must give ${wanted}, and not ${unwanted}`]
+  })
+
 /** @returns the faults that show without a server */
 export const lintFaults = () => {
   run('helm', ['lint', CHART])
   for (const values of [[], OTHER_PARTS, INSTALLED]) run('helm', ['lint', '--strict', ...withValues(values)])
-  return REFUSED.flatMap(([value, expected]) => {
+  const accepted = REFUSED.flatMap(([value, expected]) => {
     const { status, stderr } = attempt('helm', ['template', 'dbcluster', ...withValues([value])])
     return status !== 0 && stderr.includes(expected) ? [] : [`${value} is not refused with "${expected}": ${stderr}`]
   })
+  return [...accepted, ...brokenPromises()]
 }
 
 /** The namespace refuses pods that break the standard `restricted`, and warns of such templates. */

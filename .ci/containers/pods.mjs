@@ -2,12 +2,16 @@ import { randomUUID } from 'node:crypto'
 import { chmodSync, chownSync, mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { isIPv6 } from 'node:net'
 import { join } from 'node:path'
+import { attempt } from '../check-report.mjs'
 import { addressOf, podman } from './engine.mjs'
 
 const NETWORKS = {
   IPv4: { subnet: '10.90.0.0/24', option: '--ip', gateway: '10.90.0.250' },
   IPv6: { subnet: 'fd00:90::/64', option: '--ip6', gateway: 'fd00:90::fff0' },
 }
+
+/** It has `ReadWriteMany`, so Kubernetes usually does not give it to `fsGroup`. */
+const SHARED_CLAIM = 'backups'
 
 const urlOf = (address, port) => `http://${isIPv6(address) ? `[${address}]` : address}:${port}`
 
@@ -41,6 +45,7 @@ export class Pods {
       const pod = this.#pod(name)
       const [container] = pod.spec.containers
       const env = this.#variables(pod)
+      for (const init of pod.spec.initContainers ?? []) this.#initialize(pod, init)
       podman(
         'run',
         '--detach',
@@ -80,6 +85,21 @@ export class Pods {
     podman('stop', `--time=${terminationGracePeriodSeconds}`, name)
   }
 
+  /** Runs the check of the shared claim. It must refuse a new claim, until an operator gives that to the pod's user. */
+  #initialize(pod, { securityContext, volumeMounts, image, args }) {
+    const context = { ...pod.spec.securityContext, ...securityContext }
+    const mounts = volumeMounts.map((mount) => this.#mount(pod, mount))
+    const command = ['run', '--rm', '--network=none', ...securityOptions(context), ...mounts, image, ...args]
+    const folder = podman('volume', 'inspect', '--format={{.Mountpoint}}', SHARED_CLAIM)
+    if (statSync(folder).uid === 0) {
+      const { status, stderr } = attempt('podman', command)
+      if (status === 0 || !stderr.includes('chown 1000:1000'))
+        throw new Error(`a claim of root was not refused: ${stderr}`)
+      chownSync(folder, context.runAsUser, context.runAsGroup)
+    }
+    podman(...command)
+  }
+
   #pod(name) {
     return this.#installed.pods.find(({ metadata }) => metadata.name === name)
   }
@@ -114,7 +134,7 @@ export class Pods {
     if (!podman('volume', 'ls', '--quiet').split('\n').includes(volume)) podman('volume', 'create', volume)
     const folder = podman('volume', 'inspect', '--format={{.Mountpoint}}', volume)
     const { fsGroup } = spec.securityContext
-    if (statSync(folder).gid !== fsGroup) {
+    if (volume !== SHARED_CLAIM && statSync(folder).gid !== fsGroup) {
       chownSync(folder, 0, fsGroup)
       chmodSync(folder, 0o2775)
       if (persistentVolumeClaim !== undefined) mkdirSync(join(folder, 'lost+found'), { mode: 0o700 })

@@ -41,7 +41,8 @@ WORKDIR /var/lib
 VOLUME /var/lib/dbcluster
 EXPOSE 4001 8080 9100
 # For a node. A gateway has its /readyz on port 8080.
-HEALTHCHECK --interval=5s --timeout=5s --start-period=60s \
+# An emptied node is ready only after its rebuild, which may take hours. The start period ends with the first success.
+HEALTHCHECK --interval=5s --timeout=5s --start-period=24h \
   CMD ["wget", "-q", "-O", "-", "--content-on-error", "--no-proxy", "http://127.0.0.1:9100/readyz"]
 # tini collects the processes that have lost their parent. With -s, it does so below another init too.
 ENTRYPOINT ["tini", "-s", "--"]

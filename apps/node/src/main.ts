@@ -11,6 +11,7 @@ import {
   onShutdownSignals,
   readArguments,
 } from '@dbcluster/runtime'
+import { guardMemory } from '@dbcluster/runtime/internal'
 import { forgetMetadata } from './forget-metadata.js'
 import { type Node, startNode } from './start-node.js'
 import { USAGE } from './usage.js'
@@ -35,6 +36,9 @@ const main = async (): Promise<void> => {
   delete process.env.DBCLUSTER_NETWORK__SECRET
   const logger = createLogger({ level: config.log.level, format: config.log.format })
   for (const warning of warnings) logger.warn(warning)
+  void guardMemory(logger).catch((error: unknown) =>
+    logger.warn('The guard of the memory failed', { error: String(error) }),
+  )
   const production = process.env.NODE_ENV === 'production'
   const program = (name: string): string => fileURLToPath(new URL(`./${name}.js`, import.meta.url))
   const programs = {

@@ -1,5 +1,5 @@
 import type { Logger } from '@dbcluster/protocol'
-import { expect, test } from '@jest/globals'
+import { expect, jest, test } from '@jest/globals'
 import { OwnName } from '../src/own-name.js'
 
 test('a node is not ready until its name resolves, and stays ready through an outage of the resolver', async () => {
@@ -7,7 +7,10 @@ test('a node is not ready until its name resolves, and stays ready through an ou
   const log = (message: string): void => void lines.push(message)
   const logger: Logger = { error: log, warn: log, info: log, debug: log, child: () => logger }
   let code: string | undefined
-  const name = new OwnName('node1', logger, async () => code && Promise.reject({ code }))
+  const name = new OwnName('node1', logger, {
+    resolve: async () => (code ? Promise.reject({ code }) : ['10.0.0.1']),
+    isOwn: async () => true,
+  })
   const readyAfter = async (next: string | undefined): Promise<boolean> => {
     code = next
     await name.check()
@@ -21,4 +24,27 @@ test('a node is not ready until its name resolves, and stays ready through an ou
   expect(name.unresolved).toBe('node1')
   expect(lines.map((line) => line.includes('does not resolve'))).toEqual([true, false, true])
   expect(new OwnName('10.0.0.1', logger).whyNotReady()).toBeUndefined()
+})
+
+test('a node is not ready while its name leads to another address, unless that lasts as behind a NAT', async () => {
+  jest.useFakeTimers()
+  const logger = { warn: jest.fn(), info: jest.fn() } as unknown as Logger
+  let address = '10.0.0.9'
+  const open = () =>
+    new OwnName('node1', logger, { resolve: async () => [address], isOwn: async (one) => one === '10.0.0.1' })
+  const [moved, behindNat] = [open(), open()]
+  for (const name of [moved, behindNat]) await name.check()
+  expect(moved.whyNotReady()).toBe(
+    'the name of this node, node1, leads to 10.0.0.9, which is no address of this machine',
+  )
+  address = '10.0.0.1'
+  await moved.check()
+  expect(moved.whyNotReady()).toBeUndefined()
+  address = '10.0.0.9'
+  await moved.check()
+  expect(moved.whyNotReady()).toBeUndefined()
+  jest.advanceTimersByTime(120_000)
+  await behindNat.check()
+  expect(behindNat.whyNotReady()).toBeUndefined()
+  jest.useRealTimers()
 })

@@ -7,6 +7,7 @@ image:
 
 existingSecret: ""
 replicas: 3
+updateStrategy: OnDelete
 clusterDomain: cluster.local
 
 storage:
@@ -18,6 +19,8 @@ env: []
 resources:
   requests: { cpu: 500m, memory: 1Gi }
 
+machines:
+  required: true
 zones:
   required: false
 nodeSelector: {}

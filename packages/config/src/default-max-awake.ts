@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { availableParallelism, totalmem } from 'node:os'
 import type { NodeFile } from './schema/node-schema.js'
 
@@ -7,6 +8,9 @@ const RUNNING_PER_PROCESSOR = 64
 const QUIET_PER_PROCESSOR = 256
 /** An idle rqlited takes 9 MiB of its own, and a busy one several times as much. The node needs memory too. */
 const BYTES_PER_AWAKE = 32 * 1024 * 1024
+/** An rqlited has about ten threads, and more while it is busy. The node's own processes need the reserve. */
+const THREADS_PER_AWAKE = 16
+const THREADS_RESERVED = 256
 const AWAKE_MIN = 4
 /** The default port ranges have this many ports, so the defaults are valid together on every machine. */
 const AWAKE_MAX = 999
@@ -15,12 +19,14 @@ const AWAKE_MAX = 999
 export interface MachineSize {
   readonly processors: number
   readonly memoryBytes: number
+  /** How many all processes of the node may have together. */
+  readonly threads: number
 }
 
 /** The default of `database.max_awake`. */
 export const defaultMaxAwake = (
   { database, rqlite }: Pick<NodeFile, 'database' | 'rqlite'>,
-  { processors, memoryBytes }: MachineSize = thisMachine(),
+  { processors, memoryBytes, threads }: MachineSize = thisMachine(),
 ): number => {
   const ports =
     1 +
@@ -33,6 +39,7 @@ export const defaultMaxAwake = (
   const fitting = Math.min(
     Math.max(processors * RUNNING_PER_PROCESSOR, quiet),
     Math.floor(memoryBytes / BYTES_PER_AWAKE),
+    Math.floor((threads - THREADS_RESERVED) / THREADS_PER_AWAKE),
   )
   return Math.max(AWAKE_MIN, Math.min(fitting, AWAKE_MAX))
 }
@@ -41,4 +48,24 @@ export const defaultMaxAwake = (
 const thisMachine = (): MachineSize => ({
   processors: availableParallelism(),
   memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY),
+  threads: threadsMax(),
 })
+
+/** The lowest `pids.max` of this process's cgroup and its ancestors, of version 1 or 2 (cgroups(7)). @param root contains `proc` and `sys` */
+export const threadsMax = (root = '/'): number => {
+  const groups = readIfAny(`${root}/proc/self/cgroup`)
+  const ofVersion1 = /^\d+:pids:(.*)$/m.exec(groups)?.[1]
+  const mount = `${root}/sys/fs/cgroup${ofVersion1 === undefined ? '' : '/pids'}`
+  const parts = (ofVersion1 ?? /^0::(.*)$/m.exec(groups)?.[1] ?? '').split('/')
+  const limits = parts.map((_, at) => Number(readIfAny(`${mount}${parts.slice(0, at + 1).join('/')}/pids.max`)))
+  // Without a limit, the file has the word `max`.
+  return Math.min(...limits.filter((limit) => limit > 0))
+}
+
+const readIfAny = (path: string): string => {
+  try {
+    return readFileSync(path, 'utf8')
+  } catch {
+    return ''
+  }
+}

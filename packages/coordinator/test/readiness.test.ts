@@ -37,13 +37,11 @@ describe('readiness', () => {
     expect(whyNot(full, 'NodeC')).toBeUndefined()
   })
 
-  test('gives a repair up that does not advance, and stays', () => {
+  test('waits for a repair that does not advance, because emptying the next node could lose writes', () => {
     const cluster = withLostReplica()
     whyNot(cluster, 'NodeC')
-    cluster.pass(4 * MINUTE_MS)
-    expect(whyNot(cluster, 'NodeC')).toBeDefined()
-    cluster.pass(2 * MINUTE_MS)
-    expect([whyNot(cluster, 'NodeC'), whyNot(cluster, 'NodeC')]).toEqual([undefined, undefined])
+    cluster.pass(6 * MINUTE_MS)
+    expect(whyNot(cluster, 'NodeC')).toContain('app_short')
   })
 
   test('does not come to a node that has met no majority', () => {

@@ -70,6 +70,10 @@ securityContext:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true
   capabilities: { drop: [ALL] }
+{{- end }}
+
+{{/* For the containers that a service leads to. */}}
+{{- define "dbcluster.lifecycle" -}}
 lifecycle:
   # A service sends requests to a pod for a moment after its deletion has begun.
   preStop:

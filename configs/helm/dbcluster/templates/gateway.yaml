@@ -25,6 +25,7 @@ spec:
       containers:
         - name: gateway
           {{- include "dbcluster.container" . | nindent 10 }}
+          {{- include "dbcluster.lifecycle" . | nindent 10 }}
           args: [dbcluster-gateway, --config, /etc/dbcluster/gateway.yaml]
           env:
             {{- include "dbcluster.fromSecret" (list .Values.existingSecret "DBCLUSTER_GATEWAY__NETWORK_KEY" "DBCLUSTER_GATEWAY__PUBLIC_KEY") | trim | nindent 12 }}

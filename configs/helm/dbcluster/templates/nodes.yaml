@@ -16,8 +16,14 @@ metadata:
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ $name }}-nodes
-  # No node is ready before it has met the others. An update still replaces one pod at a time.
+  # No node is ready before it has met the others.
   podManagementPolicy: Parallel
+  # With that policy, a rolling update deletes a pod while another one is down, whatever the budget says. update-nodes.sh evicts them instead.
+  updateStrategy:
+    type: {{ .Values.updateStrategy | default "OnDelete" }}
+    {{- if ne (toString .Values.updateStrategy) "RollingUpdate" }}
+    rollingUpdate: null
+    {{- end }}
   selector:
     matchLabels: {{- $labels | nindent 6 }}
   template:
@@ -28,21 +34,49 @@ spec:
       {{- include "dbcluster.pod" . | nindent 6 }}
       affinity:
         podAntiAffinity:
+          {{- if dig "machines" "required" true .Values.AsMap }}
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {{- $labels | nindent 18 }}
+          {{- else }}
           preferredDuringSchedulingIgnoredDuringExecution:
             - weight: 100
               podAffinityTerm:
                 topologyKey: kubernetes.io/hostname
                 labelSelector:
                   matchLabels: {{- $labels | nindent 20 }}
+          {{- end }}
       topologySpreadConstraints:
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
           whenUnsatisfiable: {{ ternary "DoNotSchedule" "ScheduleAnyway" .Values.zones.required }}
+          {{- if .Values.zones.required }}
+          minDomains: 3
+          {{- end }}
           labelSelector:
             matchLabels: {{- $labels | nindent 14 }}
+      {{- if $backup.existingClaim }}
+      initContainers:
+        # Kubernetes usually does not apply fsGroup to a claim with ReadWriteMany. Every backup would then fail.
+        - name: check-backups
+          {{- include "dbcluster.container" . | nindent 10 }}
+          args:
+            - sh
+            - -c
+            - >-
+              test -w /mnt/backups || {
+              echo "The user 1000 cannot write to the claim {{ $backup.existingClaim }}. Run chown 1000:1000 on its folder, or mount it with uid=1000." >&2;
+              exit 1; }
+          terminationMessagePolicy: FallbackToLogsOnError
+          resources: {{ toJson .Values.resources }}
+          volumeMounts:
+            - { name: backups, mountPath: /mnt/backups }
+      {{- end }}
       containers:
         - name: node
           {{- include "dbcluster.container" . | nindent 10 }}
+          {{- include "dbcluster.lifecycle" . | nindent 10 }}
           args: [dbcluster-node, --config, /etc/dbcluster/node.yaml]
           env:
             - name: DBCLUSTER_NODE__NAME
@@ -95,6 +129,8 @@ spec:
             failureThreshold: 6
           readinessProbe:
             httpGet: { path: /readyz, port: metrics }
+            # A new pod has a new address. The DNS of other nodes may cache the old one for 30 s.
+            initialDelaySeconds: 35
             periodSeconds: 3
             timeoutSeconds: 5
             failureThreshold: 3

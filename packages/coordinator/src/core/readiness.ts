@@ -8,10 +8,8 @@ import type { Hosting } from './replica/reconcile-context.js'
 
 /** Databases that are examined between two pauses. That takes a few milliseconds. */
 const BATCH = 200
-/** If no database becomes whole for this long, the node gives the rest up. It outlasts the first four attempts of a repair. */
+/** If no database becomes whole for this long, the node stops waiting for the starts on other nodes. Those nodes wait for them themselves. */
 const STALL_MS = 5 * 60_000
-/** The same while a repair runs, which may copy a large file. */
-const RUNNING_STALL_MS = 60 * 60_000
 /** Databases that a reason names. */
 const NAMED_MAX = 3
 
@@ -41,23 +39,23 @@ export class Readiness extends Part {
       this.#advancedAtMs = context.nowMs
     }
     const pending = this.#pending
+    const isStalled = context.nowMs - this.#advancedAtMs >= STALL_MS
     let examined = 0
     for (const name of pending) {
       const record = context.usable(name)
-      if (record === undefined || !this.#waitsFor(record)) {
+      if (record === undefined || !this.#waitsFor(record, isStalled)) {
         pending.delete(name)
         this.#advancedAtMs = context.nowMs
       }
       examined += 1
       if (examined % BATCH === 0) yield
     }
-    if (context.nowMs - this.#advancedAtMs >= (this.#isRepairRunning ? RUNNING_STALL_MS : STALL_MS)) pending.clear()
     if (pending.size === 0) return undefined
     const named = [...pending].slice(0, NAMED_MAX).join(', ') + (pending.size > NAMED_MAX ? ', …' : '')
     return `the replicas of ${pending.size} ${pending.size === 1 ? 'database' : 'databases'} catch up or are rebuilt: ${named}`
   }
 
-  #waitsFor(record: DatabaseRecord): boolean {
+  #waitsFor(record: DatabaseRecord, isStalled: boolean): boolean {
     const voters = standingsOf(this.#view, record)
     const remaining = voters.filter(({ isLost, hasLeft }) => !isLost && !hasLeft)
     // Only an operator can recover this database. The alert about unavailable databases names it.
@@ -67,7 +65,8 @@ export class Readiness extends Part {
     const mayTakeIt = !remaining.some(({ peerId }) => peerId === this.context.self.peerId)
     const lacksReplica = remaining.length < wantedReplicas(record)
     if (lacksReplica && mayTakeIt && (!hasMajority || needOf(this.#view, record)?.obstacle === undefined)) return true
-    return hasMajority && remaining.some((voter) => this.#isStarting(record, voter))
+    const awaited = isStalled ? remaining.filter(({ peerId }) => peerId === this.context.self.peerId) : remaining
+    return hasMajority && awaited.some((voter) => this.#isStarting(record, voter))
   }
 
   #isStarting({ name, replicas }: DatabaseRecord, { peerId, condition }: VoterStanding): boolean {
@@ -76,10 +75,5 @@ export class Readiness extends Part {
     // The record may have a report from before this node's start.
     const own = this.#view.replicas.get(name)
     return own?.phase === 'found' || (own?.phase === 'up' && own.process !== 'ready' && own.failures === 0)
-  }
-
-  get #isRepairRunning(): boolean {
-    const { context } = this
-    return context.liveMembers().some((peerId) => (context.table.node(peerId)?.info.value.repairs?.running ?? 0) > 0)
   }
 }

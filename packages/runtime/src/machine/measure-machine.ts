@@ -30,8 +30,8 @@ export const measureMachine = async (directory: string, root = '/'): Promise<Mac
   }
 }
 
-/** `process.availableMemory()` does not serve: in a cgroup it counts cached files as used, and a node's databases fill the cache. */
-const memoryOf = (root: string, id: string): Machine['memory'] => {
+/** The memory of {@link measureMachine}. `process.availableMemory()` does not serve: in a cgroup it counts cached files as used, and a node's databases fill the cache. */
+export const memoryOf = (root: string, id: string): Machine['memory'] => {
   const info = readText(join(root, 'proc/meminfo'))
   const [totalKiB, freeKiB] = [numberOf(info, 'MemTotal'), numberOf(info, 'MemAvailable')]
   if (totalKiB === undefined || freeKiB === undefined) return { pool: id, totalBytes: totalmem(), freeBytes: null }
@@ -78,17 +78,23 @@ interface Group {
 
 /** Of this process's cgroup and its ancestors, the one with the lowest limit (cgroups(7)). A limit that is not a positive number is none. */
 const tightestGroup = (root: string, controller: string, limitOf: (path: string) => number): Group | undefined => {
-  const text = readText(join(root, 'proc/self/cgroup'))
-  const lines = [...text.matchAll(/^\d+:([^:]*):(\/.*)$/gm)]
-  const ofVersion1 = lines.find(([, controllers = '']) => controllers.split(',').includes(controller))
-  const mount = join(root, 'sys/fs/cgroup', ofVersion1 === undefined ? '' : controller)
-  const own = (ofVersion1 ?? lines.find(([, controllers]) => controllers === ''))?.[2] ?? '/'
+  const { mount, own } = groupPathOf(root, controller)
   let tightest: Group | undefined
-  for (let path = join(mount, own); path.startsWith(mount); path = dirname(path)) {
+  for (let path = own; path.startsWith(mount); path = dirname(path)) {
     const limit = limitOf(path)
     if (!(limit > 0) || limit > (tightest?.limit ?? limit)) continue
     // In a container the path is always `/`. The inode is the same from everywhere.
     tightest = { path, limit, id: statSync(path).ino }
   }
   return tightest
+}
+
+/** The folder of this process's cgroup for a controller, and the mount that it lies in. */
+export const groupPathOf = (root: string, controller: string): { readonly mount: string; readonly own: string } => {
+  const text = readText(join(root, 'proc/self/cgroup'))
+  const lines = [...text.matchAll(/^\d+:([^:]*):(\/.*)$/gm)]
+  const ofVersion1 = lines.find(([, controllers = '']) => controllers.split(',').includes(controller))
+  const mount = join(root, 'sys/fs/cgroup', ofVersion1 === undefined ? '' : controller)
+  const own = (ofVersion1 ?? lines.find(([, controllers]) => controllers === ''))?.[2] ?? '/'
+  return { mount, own: join(mount, own) }
 }
