@@ -1,4 +1,11 @@
-import type { InteractResult, RowsResult, SqlValue, TransferStatus, WriteResult } from '@dbcluster/protocol'
+import {
+  asReal,
+  type InteractResult,
+  type RowsResult,
+  type SqlValue,
+  type TransferStatus,
+  type WriteResult,
+} from '@dbcluster/protocol'
 import { startReplica, type TestReplica } from '@dbcluster/query/test-rqlited'
 import { createWorld, recordOf, type World } from '@dbcluster/query/test-world'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
@@ -171,6 +178,49 @@ test('a read finds its row although an index has the REAL as a text', async () =
   await execute("CREATE INDEX as_text ON t (price || '')")
   expect(await rows("SELECT n FROM t WHERE price || '' = (0.1 + 0.2) || ''")).toEqual([[-1]])
   expect(await rows('PRAGMA integrity_check')).toEqual([['ok']])
+})
+
+describe('a REAL argument that a write has turned into a text', () => {
+  const LONG = 1735689600123456
+  const VALUES = [LONG, 0.1 + 0.2, 1e15, -1e-7 / 3, 19.99, 1e100, 42, 98.58825367410995]
+  const real = (value: number) => asReal(value) as SqlValue
+  beforeAll(async () => {
+    await execute('CREATE TABLE keys (id INTEGER PRIMARY KEY, k TEXT COLLATE NOCASE, i INTEGER, r REAL, any)')
+    await execute('CREATE INDEX by_k ON keys (k)')
+    await execute('CREATE VIEW renamed AS SELECT id, k AS name FROM keys')
+    for (const value of VALUES) await execute('INSERT INTO keys VALUES (NULL, ?1, ?1, ?1, ?1)', [real(value)])
+    // Other columns do not turn the argument into that text, so these rows must not match.
+    await execute('INSERT INTO keys SELECT NULL, NULL, k, k, k FROM keys')
+  })
+
+  test.each([
+    ...['k', 'i', 'r', 'any'].flatMap((column) => [`${column} = ?1`, `${column} NOT IN (7, ?1)`]),
+    '?1 == (keys.k)',
+    'k <> ?1',
+    'k IS ?1',
+    'k IS NOT ?1',
+    'k IS DISTINCT FROM ?1',
+    'k IS NOT DISTINCT FROM ?1',
+    'k IN (19.99, ?1, ?1)',
+    'NOT k = ?1 AND r != ?1',
+    'id IN (SELECT id FROM renamed WHERE name = ?1)',
+  ])('selects the rows that it updates: %s', async (condition) => {
+    for (const value of VALUES) {
+      const updated = await execute(`UPDATE keys SET i = i WHERE ${condition} RETURNING id`, [real(value)])
+      const read = await query(`SELECT id FROM keys WHERE ${condition}`, [real(value)])
+      expect([value, read.rows.flat().sort()]).toEqual([value, updated.rows?.flat().sort()])
+    }
+  })
+
+  test('keeps the names of the result, the other arguments and the index', async () => {
+    const statement = { sql: 'SELECT :a, k = :k, @b FROM keys WHERE k = :k', args: { a: 'a\0', k: real(LONG), b: 2 } }
+    expect(await world.result({ op: 'query', database, statement })).toMatchObject({
+      columns: [':a', 'k = :k', '@b'],
+      rows: [['a\0', 1, 2]],
+    })
+    const plan = await query('EXPLAIN QUERY PLAN SELECT r FROM keys WHERE id > ? AND k = ?', [0, real(LONG)])
+    expect(String(plan.rows)).not.toMatch(/SCAN|PRIMARY KEY/)
+  })
 })
 
 describe('an index finds a row whose key an older SQLite computes differently', () => {
