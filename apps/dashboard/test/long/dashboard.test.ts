@@ -151,6 +151,23 @@ withChromium('the dashboard over real nodes', () => {
     expect(await valuesOf('notes', 'SELECT body FROM notes ORDER BY id')).toEqual([['theirs'], ['=1+1']])
   })
 
+  test("somebody else's change to a long value is not overwritten", async () => {
+    const notes = await client.database('notes')
+    await notes.execute('UPDATE notes SET body = hex(zeroblob(40000)) WHERE id = 1')
+    const tab = await openTab(`${cluster.gateway.url}/#/databases/demo/notes/rows`, cluster.key)
+    await tab.button('Edit row 1').click()
+    await tab.fill('body', 'mine')
+    await notes.execute("UPDATE notes SET body = body || 'x' WHERE id = 1")
+    await tab.button('Save').click()
+    await tab.shows('Somebody has changed or deleted this row')
+    await tab.button('Cancel').click()
+    await tab.button('Edit row 1').click()
+    await tab.fill('body', 'theirs')
+    await tab.button('Save').click()
+    await tab.shows('The row is saved')
+    expect(await valuesOf('notes', 'SELECT body FROM notes WHERE id = 1')).toEqual([['theirs']])
+  })
+
   test('the rows and their count follow the writes of others', async () => {
     const notes = await client.database('notes')
     const tab = await openTab(`${cluster.gateway.url}/#/databases/demo/notes/rows`, cluster.key)
