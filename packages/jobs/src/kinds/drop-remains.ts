@@ -1,6 +1,7 @@
 import type { DatabaseRecord, RowsResult } from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
-import { FULL_TEXT_TABLES, mergeFullText, quoteIdentifier } from '@dbcluster/sql'
+import { quoteIdentifier } from '@dbcluster/sql'
+import { FULL_TEXT_TABLES, mergeFullText } from '@dbcluster/sql/internal'
 import { runOwn, type TargetComponents } from '../install/empty-target.js'
 
 /** The longest time that a request may have. `VACUUM` writes the whole database. */
