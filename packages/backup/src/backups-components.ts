@@ -69,6 +69,8 @@ export interface BackupsComponents {
    * Without it, a node does not notice that a database was set back to before its backups. @internal
    */
   confirm?(database: string): Promise<CopyPosition | undefined>
+  /** The data version of the replica on this node. Without it and a history, two states at one position pass for the same. @internal */
+  dataVersionOf?(database: string): Promise<number | undefined>
   /** Opens a copy and checks it. @throws DbClusterError `FILE_INVALID` when it is damaged */
   checkCopy(file: string, signal: AbortSignal): Promise<void>
   /** @throws DbClusterError `DISK_FULL` unless a file of this size fits into this directory */

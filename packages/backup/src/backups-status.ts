@@ -1,14 +1,32 @@
-import type { BackupsStatus } from './backups-components.js'
+import { toDbClusterError } from '@dbcluster/protocol'
+import type { BackupsComponents, BackupsStatus } from './backups-components.js'
 import type { NodeHistory } from './history/node-history.js'
 import type { BackupKeeper } from './schedule/backup-keeper.js'
 import type { BackupStore } from './store/backup-store.js'
 import { KnownStore } from './store/known-store.js'
+import { probeStore } from './store/probe-store.js'
+
+type Failing = readonly { readonly database: string; readonly reason: string }[]
+
+/** All databases if the store takes no write now. Otherwise those whose last attempt has failed, which are then tried again. */
+export const failingNow = async (
+  node: Pick<BackupsComponents, 'subjects'> & { readonly store: BackupStore; readonly keeper: BackupKeeper },
+  history: NodeHistory,
+  signal: AbortSignal,
+): Promise<Failing> => {
+  try {
+    await probeStore(node.store, signal)
+  } catch (error) {
+    const reason = toDbClusterError(error).message
+    return (await node.subjects()).map(({ database }) => ({ database, reason }))
+  }
+  node.keeper.retryNow()
+  history.writer?.retryNow()
+  return failingOf(node.keeper, history)
+}
 
 /** The databases whose last copy or last segment has failed, each once. */
-export const failingOf = (
-  keeper: BackupKeeper,
-  { writer }: NodeHistory,
-): readonly { readonly database: string; readonly reason: string }[] => {
+const failingOf = (keeper: BackupKeeper, { writer }: NodeHistory): Failing => {
   const ofKeeper = keeper.failing()
   const named = new Set(ofKeeper.map(({ database }) => database))
   return [...ofKeeper, ...(writer?.failing() ?? []).filter(({ database }) => !named.has(database))]

@@ -1,21 +1,23 @@
 import { setMaxListeners } from 'node:events'
 import { mkdir, rm } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { type BackupInfo, DbClusterError, type HistoryPosition, toDbClusterError } from '@dbcluster/protocol'
+import { type BackupInfo, DbClusterError, type HistoryPosition } from '@dbcluster/protocol'
 import type { BackupsComponents, BackupsInit, BackupsStatus } from './backups-components.js'
-import { failingOf, statusOf } from './backups-status.js'
+import { failingNow, statusOf } from './backups-status.js'
 import { BackupCatalog, type SavedBackup } from './catalog/backup-catalog.js'
 import type { BackupRecord } from './catalog/backup-record.js'
 import { cleanCatalog } from './catalog/clean-catalog.js'
 import { backupsInOrder } from './catalog/copy-order.js'
 import type { Backup } from './catalog/listing.js'
 import { SetBacks } from './catalog/set-backs.js'
+import { SyncMarks } from './catalog/sync-marks.js'
 import { type CheckOptions, checkBackups, type Damage } from './check-backups.js'
 import { eraseExpired } from './erase-deleted.js'
 import { findBackups, unpurgedCopies } from './find-backups.js'
 import { createNodeHistory, type NodeHistory } from './history/node-history.js'
 import type { HistoryReader } from './history/read/history-reader.js'
 import type { Purged } from './history/write/enforce-purge.js'
+import { NOT_COMPARED } from './history/write/fill-requests.js'
 import { FirstImages, type MakeDatabase, type Seed } from './history/write/first-images.js'
 import type { HistoryWriter } from './history/write/history-writer.js'
 import { NetworkBackups } from './network/network-backups.js'
@@ -23,13 +25,12 @@ import { BackupKeeper } from './schedule/backup-keeper.js'
 import type { Subject } from './schedule/backup-plan.js'
 import { KnownStore } from './store/known-store.js'
 import { type Meter, meteredStore } from './store/metered-store.js'
-import { probeStore } from './store/probe-store.js'
 import { notAMember } from './store/store-errors.js'
 import { planRound } from './tasks/cleaning-round.js'
 import { Copier, replicaMayLack } from './tasks/copier.js'
 import { type PurgeOptions, purgeDatabase } from './tasks/purge.js'
 import { Recheck } from './tasks/recheck.js'
-import { runUpkeep } from './tasks/upkeep.js'
+import { startUpkeep } from './tasks/upkeep.js'
 
 /** How long the last backup of a database that was deleted or replaced is kept at least. */
 const KEEP_LAST_MS = 7 * 86_400_000
@@ -51,9 +52,11 @@ export class Backups {
   /** Reads the histories in the store, also if this node writes none. */
   readonly historyReader: HistoryReader
   readonly #ending = new AbortController()
+  /** @internal */
+  readonly syncMarks = new SyncMarks(() => this.catalog(), this.#ending.signal)
   #catalog: BackupCatalog | undefined
   readonly #knownStore: KnownStore | undefined
-  #upkeep: Promise<void> | undefined
+  #upkeep: Promise<unknown> | undefined
 
   constructor(init: BackupsInit, components: BackupsComponents) {
     // Each waiting call to the store listens to it.
@@ -113,8 +116,12 @@ export class Backups {
     const work = {
       deleteExpired: () => this.deleteExpired(signal),
       recheck: () => this.#recheck.presence('all', signal),
+      endReturnedKeys: () => this.networks.endReturnedKeys(signal),
+      retrySyncMarks: () => this.syncMarks.retry(),
     }
-    this.#upkeep = runUpkeep({ ...this.#components, ...work, store: this.#knownStore }, signal)
+    const { ready, ended } = startUpkeep({ ...this.#components, ...work, store: this.#knownStore }, signal)
+    this.#upkeep = ended
+    await ready
   }
 
   async stop(): Promise<void> {
@@ -140,8 +147,7 @@ export class Backups {
 
   /** Handles a request on `HISTORY_FILL_PROTOCOL`. Accept it from members only. @internal */
   async fillHistory(payload: Uint8Array): Promise<Uint8Array> {
-    await this.#activeWriter()?.fill(payload, this.#ending.signal)
-    return new Uint8Array()
+    return (await this.#activeWriter()?.fill(payload, this.#ending.signal)) ? new Uint8Array() : NOT_COMPARED
   }
 
   /**
@@ -193,26 +199,18 @@ export class Backups {
 
   /** Deletes the backups and segments of this network that are too old, and finds last backups that have gone. Several nodes may do it at once. */
   async deleteExpired(signal: AbortSignal): Promise<void> {
-    const { nowMs, stateOf } = this.#components
+    const { nowMs, stateOf, generationOf } = this.#components
     const catalog = this.catalog()
     const round = await planRound(catalog, this.#components, signal)
     await this.#recheck.presence('awake', signal, round)
-    const cleaning = { ...round, ...this.#retention, nowMs: nowMs(), stateOf, signal }
+    const cleaning = { ...round, ...this.#retention, nowMs: nowMs(), stateOf, generationOf, signal }
     await cleanCatalog(catalog, cleaning).finally(() => this.#history.clean(cleaning))
     await eraseExpired(catalog, this.#components, signal)
   }
 
   /** The databases that this node should back up and cannot: it cannot write to the store now, or its last attempt failed. */
   async failing(signal: AbortSignal): Promise<readonly { readonly database: string; readonly reason: string }[]> {
-    try {
-      await probeStore(this.#init.store, signal)
-    } catch (error) {
-      const reason = toDbClusterError(error).message
-      return (await this.#components.subjects()).map(({ database }) => ({ database, reason }))
-    }
-    this.#keeper.retryNow()
-    this.#writer?.retryNow()
-    return failingOf(this.#keeper, this.#history)
+    return failingNow({ ...this.#components, store: this.#init.store, keeper: this.#keeper }, this.#history, signal)
   }
 
   /** See {@link BackupKeeper.hasLastCopy}. @internal */

@@ -3,8 +3,6 @@ import { effectiveReplicas, settingValuesOf } from '@dbcluster/metadata'
 import {
   type CopyPosition,
   type DatabaseRecord,
-  databasesOfKey,
-  hasKeyEnded,
   type KeyRecord,
   lifeOf,
   type NodeRecord,
@@ -19,8 +17,7 @@ import type { AboutCopy } from './catalog/backup-record.js'
 import { EncryptedStore } from './encryption/encrypted-store.js'
 import type { HistoryComponents } from './history/write/components.js'
 import type { HistorySource } from './history/write/context.js'
-import type { OwnNetwork } from './network/network-backups.js'
-import type { NetworkContent } from './network/network-record.js'
+import { ownNetwork } from './network/own-network.js'
 import { openBackupStore, readBackupKeys, type StoreComponents, type StoreSettings } from './open-store.js'
 import type { Subject } from './schedule/backup-plan.js'
 import { type MetadataChange, MetadataFollower } from './schedule/metadata-follower.js'
@@ -36,8 +33,8 @@ const DIRECTORY_KEYS_TRUST_MS = 1_000
 /** The settings of a node's backups. */
 export interface NodeBackupsInit extends Pick<BackupsInit, 'intervalMs' | 'keepMs' | 'history'> {
   readonly store: StoreSettings
-  /** Absent: the node encrypts nothing. With `isStrict`, it refuses entries that are not encrypted. */
-  readonly encryption?: { readonly keyFile: string; readonly isStrict?: boolean } | undefined
+  /** Absent: the node encrypts nothing. `isStrict` is that of `EncryptionInit`. */
+  readonly encryption?: { readonly keyFile: string; readonly isStrict?: boolean | undefined } | undefined
   /** The node's data directory. Copies wait in its folder `backups` until they are stored. */
   readonly dataDir: string
 }
@@ -61,6 +58,8 @@ interface Coordinator {
     readonly kind: 'proveAsleep'
     readonly name: string
   }): Promise<{ readonly proof?: { readonly lastIndex: number } | undefined }>
+  /** Revokes or narrows a key that has returned with a disk. @internal */
+  ask?(request: { readonly kind: 'putKey'; readonly id: string; readonly without?: string }): Promise<unknown>
 }
 
 /** A replica whose database was deleted or replaced. */
@@ -85,6 +84,8 @@ export interface NodeBackupsComponents extends StoreComponents, Pick<BackupsComp
   readonly coordinator: Coordinator
   /** @internal */
   readonly confirm?: BackupsComponents['confirm']
+  /** @internal */
+  readonly dataVersionOf?: BackupsComponents['dataVersionOf']
   /** @internal */
   readonly clock?: BackupsComponents['clock']
   /**
@@ -118,14 +119,17 @@ export const createNodeBackups = async (
   { dataDir, store, encryption, intervalMs, keepMs, history }: NodeBackupsInit,
   components: NodeBackupsComponents,
 ): Promise<Backups> => {
-  const { coordinator, copies, removedReplicas, checkRoom, confirm, peerId, logger } = components
+  const { coordinator, copies, removedReplicas, checkRoom, confirm, dataVersionOf, peerId, logger } = components
   const ended = async (): Promise<readonly Subject[]> =>
     (await removedReplicas.list()).map((replica) => subjectOfRemoved(replica, coordinator.record(replica.name)))
   const follower = coordinator.onChanged && new MetadataFollower(peerId, () => coordinator.databases(''))
   coordinator.onChanged?.((change) => follower?.onChange(change))
   const version = components.history && { sqlite_version: components.history.sqliteVersion }
-  const encrypted = new EncryptedStore(await openBackupStore(store, components), {
-    keys: encryption && (await readBackupKeys(encryption.keyFile, components)),
+  const opened = await openBackupStore(store, components)
+  const keys = encryption && (await readBackupKeys(encryption.keyFile, components))
+  const isSameStore = (await recallStore(dataDir, opened.place).catch(() => undefined)) !== undefined
+  const encrypted = new EncryptedStore(opened, {
+    keys,
     isStrict: encryption?.isStrict,
     trustMs: 'directory' in store ? DIRECTORY_KEYS_TRUST_MS : BUCKET_TRUST_MS,
   })
@@ -137,7 +141,6 @@ export const createNodeBackups = async (
     logger,
   })
   const sleepers = new StoredSleepers(join(dataDir, 'backup-sleepers.json'), logger)
-  const isSameStore = (await recallStore(dataDir, known.place).catch(() => undefined)) !== undefined
   await (isSameStore ? sleepers.load() : sleepers.clear())
   return new Backups(
     {
@@ -172,6 +175,7 @@ export const createNodeBackups = async (
       checkCopy: (file, signal) => copies.checkCopy(file, { signal }),
       checkRoom,
       ...(confirm && { confirm }),
+      ...(dataVersionOf && { dataVersionOf }),
       stateOf: (database, generation) => {
         const record = coordinator.record(database)
         if (record === undefined || record.decree.generation < generation) return 'unknown'
@@ -218,43 +222,6 @@ const storesOfPeers = (coordinator: Coordinator, self: string): readonly string[
   const peers = coordinator.roster?.members.filter(({ peerId }) => peerId !== self)
   if (!peers?.every(({ peerId }) => infos.has(peerId))) return undefined
   return peers.flatMap(({ peerId }) => infos.get(peerId)?.backupStore ?? [])
-}
-
-const ownNetwork = (
-  { coordinator, peerId, isUp }: NodeBackupsComponents,
-  revision: number | undefined,
-): OwnNetwork | undefined => {
-  const { roster } = coordinator
-  if (roster === undefined) return undefined
-  const rank = roster.members
-    .map((member) => member.peerId)
-    .filter((member) => member === peerId || isUp?.(member) !== false)
-    .indexOf(peerId)
-  return { id: roster.networkId, rank: Math.max(0, rank), revision, content: () => contentOf(coordinator, roster) }
-}
-
-/** The network without vector clocks and replicas' states, so that all nodes write the same. */
-const contentOf = (coordinator: Coordinator, { members }: Roster): NetworkContent => {
-  const infos = new Map(coordinator.nodes().map((node) => [node.peerId, node.info.value]))
-  const nodes = members.map(({ peerId }) => {
-    const { name = '', address = '' } = infos.get(peerId) ?? {}
-    return { peer_id: peerId, name, address }
-  })
-  const records = coordinator.databases('')
-  const replacements = records.filter((record) => record.decree.generation > lifeOf(record))
-  const replaced = Object.fromEntries(replacements.map(({ name, decree }) => [name, decree.generation]))
-  const databases = records.map((record) => {
-    const { replication_factor, foreign_keys } = aboutOf(record)
-    return { name: record.name, replication_factor, foreign_keys }
-  })
-  const keys = coordinator.keys().map((key) => {
-    const { id, grant, without } = key
-    const revoked = hasKeyEnded(key, (name) => coordinator.record(name))
-    if (grant === undefined) return { id, revoked, ...(without && { without }) }
-    const left = databasesOfKey(grant, key)
-    return { id, revoked, grant: { ...grant, ...(left && { databases: left }) } }
-  })
-  return { nodes, databases, keys, replaced }
 }
 
 /** Copies what a database held in the end. Its replication factor is that of the last database of this name. */

@@ -19,5 +19,5 @@ test.each([
   ['a log that differs only within a gap begins a new lineage', 171],
 ])('after a set-back, %s', (_, seed) => playHistoryModel(seed, 1))
 
-test('a log that is cut at the end of the store before its comparison spoils only the moments of that set-back', () =>
+test('a log that is cut at the end of the store before its comparison does not mix both times', () =>
   playHistoryModel(263911443, 1))

@@ -3,6 +3,7 @@ import { cleanCatalog } from '../src/catalog/clean-catalog.js'
 import { WHOLE_ROUND } from '../src/tasks/cleaning-round.js'
 import { DATABASE, DAY_MS, HOUR_MS, KEEP_MS, NETWORK, signal } from './support/backup-node.js'
 import { useHistoryWorld } from './support/history-world.js'
+import { storeIsDown } from './support/memory-store.js'
 
 const world = useHistoryWorld()
 
@@ -11,6 +12,7 @@ const settle = async (): Promise<void> => {
   for (let round = 0; round < 3; round += 1) await world.net.pass(HOUR_MS)
 }
 const setBacks = (): number => world.net.warnings.filter(({ message }) => message.includes('were set back')).length
+const cutAtEnd = () => ({ firstIndex: world.net.database().lastIndex + 1, hasUnheldCut: true })
 
 /** Writes 5 rows, copies the disks, writes 30 more, and goes back. */
 const abandon = async (more: () => unknown = () => undefined) => {
@@ -80,6 +82,74 @@ describe('after the disks of all nodes were set back', () => {
     expect(await world.restored()).toBe(present)
   })
 
+  test('a backup without a history does not pass for other rows at the same index and sleep', async () => {
+    world.net.keepsHistory = false
+    for (const id of [0, 1, 2]) world.net.start(id)
+    write(5)
+    const goBack = world.net.copyDisks()
+    const writeAndSleep = async (): Promise<number> => {
+      const content = write(3)
+      world.net.sleep()
+      await settle()
+      return content
+    }
+    await writeAndSleep()
+    goBack()
+    const present = await writeAndSleep()
+    expect([await world.restored(), setBacks()]).toEqual([present, 1])
+  })
+
+  test.each<[string, () => unknown]>([
+    ['all logs are cut', () => world.net.snapshot({ ignoresHolds: true })],
+    ['a new replica leads', () => Object.assign(world.net.database().replicaOn(0), cutAtEnd())],
+  ])('no restore mixes both times if %s at the end of the store', async (_, lose) => {
+    write(5)
+    await world.net.tick()
+    const goBack = world.net.copyDisks()
+    write(30)
+    await world.net.tick()
+    const { lastIndex } = world.net.database()
+    goBack()
+    while (world.net.database().lastIndex < lastIndex) write(1)
+    lose()
+    for (const id of [0, 1, 2]) world.net.start(id)
+    const present = write(1)
+    await world.net.tick()
+    await world.net.tick()
+    expect(await world.restored(world.net.nowMs)).toBe(present)
+  })
+
+  test('no new write is replayed on an image whose last write the store has lost', async () => {
+    write(1)
+    await world.net.tick()
+    const goBack = world.net.copyDisks()
+    write(1)
+    world.net.snapshot({ ignoresHolds: true })
+    await settle()
+    goBack()
+    world.net.read(100)
+    const present = write(1)
+    await settle()
+    expect(await world.restored(world.net.nowMs)).toBe(present)
+  })
+
+  test('the writes of a database that ends before its comparison do not hide the gap of an abandoned recovery', async () => {
+    write(5)
+    await world.net.tick()
+    const goBack = world.net.copyDisks()
+    world.net.nowMs += 100
+    write(1)
+    const lostAtMs = world.net.nowMs
+    world.net.nowMs += 100
+    world.net.recover()
+    await settle()
+    goBack()
+    write(3)
+    world.net.delete()
+    await settle()
+    await expect(world.net.restore(lostAtMs)).rejects.toMatchObject({ code: 'HISTORY_GAP' })
+  })
+
   test.each<[string, () => unknown]>([
     ['deleted', () => world.net.delete()],
     ['replaced', () => world.net.replace(77)],
@@ -132,6 +202,43 @@ describe('after the disks of all nodes were set back', () => {
       expect(restored).toMatchObject({ content: abandoned, notes: [expect.any(String)] })
       expect(restored?.timeMs).toBeLessThan(livingAtMs - HOUR_MS)
     }
+  })
+
+  test('an idle successor gets an image when the set-back is found in the deleted database before it', async () => {
+    await abandon()
+    write(50)
+    world.net.delete()
+    const present = write(1)
+    await world.net.tick()
+    await world.net.tick()
+    await settle()
+    expect([await world.restored(), setBacks()]).toEqual([present, 1])
+  })
+
+  test('a new database that ends before its comparison does not pass for an abandoned one with its number', async () => {
+    const goBack = world.net.copyDisks()
+    write(3)
+    await settle()
+    goBack()
+    const [present, atMs] = [write(1), world.net.nowMs]
+    world.net.nowMs += 100
+    world.net.delete()
+    await settle()
+    expect([await world.restored(), setBacks()]).toEqual([present, 1])
+    await expect(world.net.restore(atMs)).rejects.toMatchObject({ code: 'HISTORY_GAP' })
+  })
+
+  test('the backups of an abandoned generation expire although its name is never used again', async () => {
+    await abandon(async () => [await world.net.replace(77), write(1)])
+    world.net.delete()
+    for (const left of [true, false]) {
+      await settle()
+      await world.net.node().deleteExpired(signal)
+      const backups = await world.net.node().list(DATABASE, signal)
+      expect(backups.some(({ generation }) => generation === 2)).toBe(left)
+      await world.net.pass(KEEP_MS + DAY_MS)
+    }
+    expect(world.store.keys().filter((key) => key.includes('/g2-'))).toEqual([])
   })
 
   const lineages = async (): Promise<ReadonlySet<number | undefined>> =>
@@ -194,6 +301,45 @@ describe('after the disks of all nodes were set back', () => {
     expect(await world.net.node().list(DATABASE, signal)).toHaveLength(1)
     expect(world.ranges()).toEqual([])
   })
+})
+
+test('a new replica that leads begins no lineage if another replica can compare its log', async () => {
+  write(30)
+  await world.net.tick()
+  Object.assign(world.net.database().replicaOn(0), cutAtEnd())
+  for (const id of [0, 1, 2]) world.net.start(id)
+  world.net.stop(2)
+  const present = write(1)
+  await world.net.tick()
+  expect([await world.restored(), world.net.warnings]).toEqual([present, []])
+})
+
+test('a replica that cannot compare its log fills a hole on the word of a leader that has compared', async () => {
+  const { net } = world
+  write(3)
+  await net.tick()
+  net.losesReport = () => true
+  for (const id of [1, 2]) {
+    Object.assign(net.database().replicaOn(id), cutAtEnd())
+    net.start(id)
+  }
+  const [between, atMs] = [write(2), net.nowMs]
+  Object.assign(net.database().replicaOn(0), cutAtEnd())
+  write(1)
+  await net.tick()
+  expect([await world.restored(atMs), net.warnings]).toEqual([between, []])
+})
+
+test('the store keeps the newest generation of embedded replicas, also after a failure', async () => {
+  const { syncMarks } = world.net.node()
+  const markOf = (lineage: number, generation: number) => ({ lineage, life: 1, generation })
+  await syncMarks.write(DATABASE, markOf(0, 100))
+  await syncMarks.write(DATABASE, markOf(1, 500))
+  world.store.before = () => Promise.reject(storeIsDown())
+  await syncMarks.write(DATABASE, markOf(1, 502))
+  world.store.before = () => undefined
+  await syncMarks.retry()
+  expect(await world.net.node(1).syncMarks.list(DATABASE)).toEqual([markOf(0, 100), markOf(1, 502)])
 })
 
 test('a replica that only lags behind the store begins no lineage', async () => {

@@ -231,6 +231,20 @@ describe('a generation for embedded replicas', () => {
     })
   })
 
+  test.each([
+    ['its life', 1, 102],
+    ['another life', 2, 122],
+  ])('is above one of %s that only the backup store remembers', (_, life, first) => {
+    const cluster = networkOf()
+    ask(cluster, 'NodeA', claimOf('a'))
+    const marks = [
+      { lineage: 0, life, generation: 120 },
+      { lineage: 1, life, generation: 9_000 },
+    ]
+    const request = { ...claimOf('b'), claim: { ...claimOf('b').claim, marks } }
+    expect(syncOf(ask(cluster, 'NodeB', request)())).toMatchObject({ first, generation: 122 })
+  })
+
   test('of the next owner of a name is above those of the deleted database', () => {
     const cluster = networkOf()
     ask(cluster, 'NodeA', claimOf('a'))

@@ -1,5 +1,5 @@
 import { type DatabaseRecord, lifeOf } from '@dbcluster/protocol'
-import type { SyncClaim } from '@dbcluster/protocol/internal'
+import type { SyncClaim, SyncMark } from '@dbcluster/protocol/internal'
 import { compareCanonical } from './canonical.js'
 import { incrementClock } from './clock.js'
 
@@ -12,6 +12,8 @@ const LINEAGE_STARTS = 2 ** 24
 export interface Claimant extends Required<Pick<SyncClaim, 'lineage' | 'source'>> {
   /** Decides the first generation of the name. All nodes must give the same number. */
   readonly seed: number
+  /** Claims that the backup store remembers. After a set-back of the disks, the record lacks them. @default none */
+  readonly marks?: readonly SyncMark[] | undefined
 }
 
 /**
@@ -28,16 +30,18 @@ export const joinSyncClaims = (a?: SyncClaim, b?: SyncClaim): SyncClaim | undefi
   return source === undefined ? kept : cancelled
 }
 
-/** Claims the next even generation. */
+/** Claims the next even generation that no client has had. If a forgotten one was of another life, all earlier clients are refused. */
 export const withSyncClaim = (
   record: DatabaseRecord,
   actor: string,
-  { lineage, source, seed }: Claimant,
+  { lineage, source, seed, marks = [] }: Claimant,
 ): DatabaseRecord => {
   if (lineage < (record.sync?.lineage ?? 0)) return record
   const last = record.sync?.lineage === lineage ? record.sync : undefined
-  const generation = 2 + (last?.generation ?? 2 * ((seed + lineage * LINEAGE_STARTS) % STARTS))
+  const known = last?.generation ?? 2 * ((seed + lineage * LINEAGE_STARTS) % STARTS)
+  const forgotten = marks.filter((mark) => mark.lineage === lineage && mark.generation > known)
+  const generation = 2 + Math.max(known, ...forgotten.map((mark) => mark.generation))
   const life = lifeOf(record)
-  const first = last?.life === life ? last.first : generation
+  const first = last?.life === life && forgotten.every((mark) => mark.life === life) ? last.first : generation
   return { ...record, sync: { lineage, life, first, generation, source }, clock: incrementClock(record.clock, actor) }
 }

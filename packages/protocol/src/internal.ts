@@ -37,7 +37,7 @@ export {
 export { BRANCH_POINTS_MAX } from './records/copy-sources.js'
 export { lifeIdOf } from './records/database-life.js'
 export { EMPTY_HASH, lacksMigration, readStamp, type StampRecord } from './records/schema-stamp.js'
-export { SYNC_FRAME_BYTES, SYNC_PAGE_BYTES, SYNC_PART_PAGES, type SyncClaim } from './records/sync.js'
+export { SYNC_FRAME_BYTES, SYNC_PAGE_BYTES, SYNC_PART_PAGES, type SyncClaim, type SyncMark } from './records/sync.js'
 export type { RawRequest } from './requests/client-protocol.js'
 export { RawClientHeadSchema, type RawHead } from './requests/client-protocol-schema.js'
 export { type NarrowRights, RawForwardHeadSchema } from './requests/forward.js'

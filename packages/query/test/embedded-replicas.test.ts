@@ -1,9 +1,9 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { CallerRequest } from '@dbcluster/coordinator'
 import type { DatabaseRecord, OperationResults } from '@dbcluster/protocol'
-import { SYNC_FRAME_BYTES as FRAME, SYNC_PAGE_BYTES as PAGE } from '@dbcluster/protocol/internal'
+import { SYNC_FRAME_BYTES as FRAME, SYNC_PAGE_BYTES as PAGE, type SyncMark } from '@dbcluster/protocol/internal'
 import { rowsOfFile } from '@dbcluster/reader/test-pages'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
@@ -33,13 +33,20 @@ afterAll(async () => {
   rmSync(scratch, { recursive: true, force: true, maxRetries: 5 })
 })
 beforeEach(async () => {
+  marks = new Map()
   startNode()
   await write('DROP TABLE IF EXISTS t', 'CREATE TABLE t (id INTEGER PRIMARY KEY, v)', 'VACUUM', fill(200, 300))
 })
 afterEach(() => world.service.close())
 
-/** The store takes no part in these tests. */
-const backups = { purgeHistory: async () => ({ backups: 0, segments: 0 }) } as never
+/** Of the store, only the marks of generations take part in these tests. Undefined: it fails. */
+let marks: Map<string, SyncMark> | undefined
+const syncMarks = {
+  list: async (name: string) =>
+    marks === undefined ? Promise.reject(new Error('down')) : [marks.get(name) ?? []].flat(),
+  write: async (name: string, mark: SyncMark) => void marks?.set(name, mark),
+}
+const backups = { syncMarks, purgeHistory: async () => ({ backups: 0, segments: 0 }) } as never
 
 const startNode = (maxBytes = 1024 * MIB, own = mkdtempSync(join(scratch, 'node-'))): void => {
   ;[directory, nowMs, counts, unheard] = [own, 0, {}, undefined]
@@ -52,7 +59,7 @@ const startNode = (maxBytes = 1024 * MIB, own = mkdtempSync(join(scratch, 'node-
   })
   const ask = async ({ name, claim }: CallerRequest<'confirmSync'>) => {
     const known = world.records.get(name)?.sync
-    const generation = (known?.generation ?? 98) + 2
+    const generation = Math.max(known?.generation ?? 98, ...(claim?.marks ?? []).map((mark) => mark.generation)) + 2
     const claimed = claim && { lineage: 0, life: 1, first: 100, generation, source: { peerId: HERE, log: claim.log } }
     const record = changeRecord({ sync: (unheard ?? claimed ?? known) as never }, name)
     unheard = undefined
@@ -135,6 +142,12 @@ class Client {
     return rowsOfFile(join(scratch, 'client'), sql)
   }
 }
+
+test('the backups get the data version of an awake database', async () => {
+  await write(fill(1, 10))
+  const version = await world.service.dataVersionHere(NAME)
+  expect(String(version)).toBe(String(rowsOfFile(rqlited.replica.file, 'PRAGMA application_id')))
+})
 
 describe('a sync', () => {
   test('sends a few pages for one row, and compares the file only after a checkpoint that it has missed', async () => {
@@ -327,6 +340,36 @@ describe('a log of pages', () => {
     await restartNode()
     expect(logFiles()).toEqual([])
     expect(await client.sync()).toBeGreaterThanOrEqual(client.pages.length)
+  })
+
+  test('gives no generation twice after the disks were set back, so no client mixes both times', async () => {
+    const client = await Client.open()
+    await world.service.close()
+    const [sync, copy] = [world.records.get(NAME)?.sync, `${directory}-copy`]
+    cpSync(directory, copy, { recursive: true })
+    await restartNode()
+    await write('UPDATE t SET v = upper(v) WHERE id = 1')
+    await client.sync()
+    await write('UPDATE t SET v = lower(v) WHERE id = 1')
+    await world.service.close()
+
+    directory = copy
+    changeRecord({ sync } as never)
+    await restartNode()
+    await write('UPDATE t SET v = upper(v) WHERE id = 200')
+    await Client.open()
+    expect(await client.sync()).toBeGreaterThanOrEqual(client.pages.length)
+  })
+
+  test('goes on while the backup store fails, but does not begin', async () => {
+    const client = await Client.open()
+    marks = undefined
+    await write(fill(1, 10))
+    await Client.open()
+    await restartNode()
+    await expect(client.sync()).rejects.toMatchObject({ code: 'BACKUP_STORE_FAILED' })
+    marks = new Map()
+    await client.sync()
   })
 
   test('is not continued after a restart if only the majority knows a later claim', async () => {

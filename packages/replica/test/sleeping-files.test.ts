@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { monotonicMs } from '@dbcluster/base'
 import type { Operation, StopRecord, TransferStatus } from '@dbcluster/protocol'
 import { startReplica, type TestReplica } from '@dbcluster/query/test-rqlited'
@@ -97,6 +97,7 @@ describe('a database that sleeps', () => {
       position: { index: expect.any(Number), recovery: 0 },
     })
     expect(existsSync(how.to)).toBe(true)
+    expect(await world.service.dataVersionHere(NAME)).toBe(readFileSync(sleeper.replica.file).readInt32BE(68))
     expect(world.components.gates.isClosed(NAME)).toBe(true)
   })
 

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { readdir, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { UnheldCuts } from '../src/host/logs/unheld-cuts.js'
 import { createNodeProcessHost, decodeCommand, RemovedReplicas } from '../src/index.js'
 import { raftLogFile } from '../src/internals/raft-log.js'
 import { eventually } from './support/eventually.js'
@@ -132,7 +133,25 @@ test('held entries outlast a snapshot and sleep, and their space is freed when t
 
   one.host.logs.hold(NAME, read.throughIndex)
   await eventually('the log is small', async () => (await stat(raftLogFile(directoryOf(one)))).size < MIB)
-  expect(await readLog(one, held)).toMatchObject({ firstIndex: read.throughIndex })
+  const freed = await readLog(one, held)
+  expect([freed.firstIndex, freed.hasUnheldCut]).toEqual([read.throughIndex, undefined])
+})
+
+test('a cut beyond the hold is known after a restart, until a hold passes it', async () => {
+  const start = () => new UnheldCuts(() => directoryOf(one))
+  const cuts = start()
+  cuts.onRead(NAME, 5)
+  cuts.onHold(NAME, 10)
+  expect([cuts.onRead(NAME, 11), cuts.onRead(NAME, 21)]).toEqual([false, true])
+  const restarted = start()
+  restarted.onHold(NAME, 0)
+  expect(restarted.onRead(NAME, 21)).toBe(true)
+  restarted.onHold(NAME, 20)
+  const last = start()
+  expect(last.onRead(NAME, 21)).toBe(false)
+  last.onLaunch(NAME, { kind: 'warm' })
+  expect(last.onRead(NAME, 21)).toBe(true)
+  last.onHold(NAME, 20)
 })
 
 test('the log of a removed replica has its last write', async () => {

@@ -23,3 +23,18 @@ export const confirmPosition = async (
   if (index === undefined || !hasLineage(coordinator.database(name), lineage)) return undefined
   return { recovery: lineage.recovery, index }
 }
+
+/** The data version in the file of the local replica. It wakes nothing. @returns undefined if the file cannot be read now */
+export const dataVersionHere = async (
+  { databases, reader, replicas }: CopyComponents & Pick<AdminComponents, 'reader'>,
+  name: string,
+): Promise<number | undefined> => {
+  try {
+    const database = databases.get(name)
+    return await (replicas.get(name) === undefined
+      ? database.whileAsleep('strong', async ({ file }) => reader.applicationId(file))
+      : replicas.readFile(name, async () => reader.applicationId(database.requireRunning().renewFile())))
+  } catch {
+    return undefined
+  }
+}

@@ -38,6 +38,8 @@ export const BackupRecordSchema = Type.Object({
   sqlite_version: Type.Optional(Type.String()),
   /** Absent: the backup is no image, its log could not be read, or a version up to 0.5.0 wrote it. */
   last_write: Type.Optional(LastWriteSchema),
+  /** The random number that the last write has set. Absent: the node kept a history, the database was written meanwhile, or a version up to 0.6.0 wrote it. */
+  data_version: Type.Optional(Type.Integer()),
   /** The database's own settings. Absent: it had none. */
   settings: Type.Optional(SettingValuesSchema),
   /** SQLite's schema cookie, which each change of the schema raises. */
@@ -55,6 +57,8 @@ interface InternalFields {
   life_id?: string
   /** @internal */
   last_write?: LastWrite
+  /** @internal */
+  data_version?: number
 }
 type PublicFields = Omit<Static<typeof BackupRecordSchema>, keyof InternalFields>
 export type BackupRecord = PublicFields & InternalFields

@@ -10,6 +10,8 @@ export interface Cleaning extends Pick<Retention<Backup>, 'nowMs' | 'keepMs' | '
   readonly reachedMs?: number
   readonly databases: Databases
   stateOf(database: string, generation: number): LifeState
+  /** The last generation of a name that this node knows. @default none */
+  readonly generationOf?: ((database: string) => number | undefined) | undefined
   readonly signal: AbortSignal
 }
 
@@ -50,6 +52,12 @@ export const cleanCatalog = async (catalog: BackupCatalog, cleaning: Cleaning): 
   if (failures.length > 0) throw failures[0]
 }
 
+/** Whether a generation is above that of its name's record, so that only disks which were set back have had it. */
+export const isForgotten = (
+  { database, generation }: Pick<Backup, 'database' | 'generation'>,
+  { generationOf, reachedMs }: Pick<Cleaning, 'generationOf' | 'reachedMs'>,
+): boolean => reachedMs !== 0 && generation > (generationOf?.(database) ?? generation)
+
 /** @param cleaning with the backups from after a set-back that has abandoned these entries */
 const cleanGeneration = async (
   catalog: BackupCatalog,
@@ -81,7 +89,8 @@ const cleanGeneration = async (
     for (const mark of marks) await catalog.store.delete(endKeyOf(mark), signal)
     return
   }
-  const hasEnded = stateOf(database, generation) === 'ended'
+  // If this node merely lags, its mark goes long before the retention ends.
+  const hasEnded = isForgotten(entries[0], retention) || stateOf(database, generation) === 'ended'
   // Without the clocks of a majority, this node's time may be far too early.
   if (hasEnded && ends.length === 0 && retention.reachedMs !== 0)
     await catalog.markEnd({ network, database, generation, endedAtMs: retention.nowMs }, signal)

@@ -28,6 +28,10 @@ export interface Comparison {
   readonly isConfirmed?: boolean
   /** Whether the log has other entries than the store. @default false */
   readonly differs?: boolean
+  /** Whether the log of an ended database has a write or a cut. The cluster of an attempt that was never chosen has neither. @default false */
+  readonly wasUsed?: boolean
+  /** The data version at `applied`. @default unknown */
+  readonly dataVersion?: number | undefined
 }
 
 /**
@@ -71,9 +75,11 @@ export class SetBacks {
     if (this.#isOutdated(log)) return 'began'
     const isLiving = (): boolean => stateOf(log.database, log.generation) === 'living'
     // A quarantine may have the cluster of an attempt that was never chosen.
-    if (isLiving() && (await this.#hasOtherCluster(log, listing, signal))) return this.#begin(log, signal, true)
+    const chosen = isLiving() ? listing.backups : listing.backups.filter((one) => comparison.wasUsed && !one.isFinal)
+    if (await this.#hasOtherCluster(log, chosen, signal)) return this.#begin(log, signal, true)
     if (comparison.differs === true) return this.#begin(log, signal)
     if (!isLiving()) return 'continues'
+    if (await this.#hasOtherVersion(log, comparison, signal)) return this.#begin(log, signal)
     const storedIndex = await this.#reachOf(log, comparison, signal)
     const laterAgeMs = await this.#ageOfLater(log, listing, signal)
     if (laterAgeMs === undefined && storedIndex <= applied) return 'continues'
@@ -84,6 +90,20 @@ export class SetBacks {
     const confirmed = await confirm(log.database)
     if (confirmed?.recovery !== log.recovery % SET_BACK_STEP || !isLiving()) return 'unsure'
     return laterAgeMs !== undefined || confirmed.index < storedIndex ? this.#begin(log, signal) : 'unsure'
+  }
+
+  /** Begins a new lineage for a log that no replica can compare with the store. @throws DbClusterError `BACKUP_STORE_FAILED` */
+  async beginUncompared(log: OwnLog, signal: AbortSignal): Promise<'began'> {
+    if (this.#isOutdated(log)) return 'began'
+    const [{ catalog, logger }, { database, generation }] = [this.#components, log]
+    await catalog().setBackMarks.write(
+      { network: catalog().network, database, generation, isNewCluster: false },
+      signal,
+    )
+    logger.warn('No replica has the entries with which the stored history ends, so a new lineage of backups begins', {
+      database,
+    })
+    return 'began'
   }
 
   /** Abandons what the store has of a name, unless a node has just done that. @throws DbClusterError `BACKUP_STORE_FAILED` */
@@ -107,11 +127,21 @@ export class SetBacks {
   }
 
   /** A generation has one cluster. Another one was created on disks that no longer exist. */
-  async #hasOtherCluster(log: OwnLog, { backups }: Listing, signal: AbortSignal): Promise<boolean> {
+  async #hasOtherCluster(log: OwnLog, backups: readonly Backup[], signal: AbortSignal): Promise<boolean> {
     const isRival = ({ generation, note }: Backup): boolean =>
       generation === log.generation && setBacksOf(note?.position?.recovery) === setBacksOf(log.recovery)
     const last = await this.#components.catalog().lastOwn(backupsInOrder(backups.filter(isRival)), signal)
     return (last?.record?.cluster_id ?? log.clusterId) !== log.clusterId
+  }
+
+  /** A position has one state, unless the disks were set back and have reached it again. */
+  async #hasOtherVersion(log: OwnLog, comparison: Comparison, signal: AbortSignal): Promise<boolean> {
+    const { listing, applied, dataVersion } = comparison
+    if (dataVersion === undefined) return false
+    const isRival = ({ generation, note }: Backup): boolean =>
+      generation === log.generation && note?.position?.recovery === log.recovery && note.position.index === applied
+    const rival = await this.#components.catalog().lastOwn(listing.backups.filter(isRival), signal)
+    return (rival?.record?.data_version ?? dataVersion) !== dataVersion
   }
 
   /** The highest index of this log that the store shows, if that is above the applied one. */

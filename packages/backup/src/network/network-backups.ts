@@ -30,6 +30,8 @@ export interface OwnNetwork {
   readonly revision?: number | undefined
   /** Which of its nodes writes the record: that with rank 0; the others a minute apart, if it does not. */
   readonly rank: number
+  /** Takes from the node's keys each right that these stored versions of them have lost. @internal */
+  readonly endKeys?: (stored: NetworkContent['keys']) => Promise<void>
 }
 
 /** A network that was found in the store. */
@@ -43,6 +45,7 @@ export class NetworkBackups {
   readonly #catalog: NetworkCatalog
   readonly #components: { own(): OwnNetwork | undefined; nowMs(): number }
   #digested: Digested | undefined
+  #hasComparedKeys = false
 
   constructor(store: BackupStore, components: { own(): OwnNetwork | undefined; nowMs(): number }) {
     this.#store = store
@@ -64,6 +67,7 @@ export class NetworkBackups {
     const own = this.#components.own()
     if (own === undefined) return undefined
     const { id } = own
+    await this.endReturnedKeys(signal)
     const content = own.content()
     const rest = this.#digest(content, own.revision)
     const found = (await this.#catalog.list(id, signal)).at(-1)
@@ -74,6 +78,22 @@ export class NetworkBackups {
     const takenAtMs = Math.max(this.#components.nowMs(), (found?.takenAtMs ?? 0) + 1)
     await this.#catalog.save(id, content, { takenAtMs, signal })
     return { rest, currentAtMs: takenAtMs }
+  }
+
+  /**
+   * Revokes the keys that the last intact record has as revoked, unless this process has done that. Its disk may have been set back.
+   * @throws DbClusterError `BACKUP_STORE_FAILED`, `NOT_ADMITTED` @internal
+   */
+  async endReturnedKeys(signal: AbortSignal): Promise<void> {
+    const own = this.#components.own()
+    if (this.#hasComparedKeys || own?.endKeys === undefined) return
+    for (const saved of (await this.#catalog.list(own.id, signal)).toReversed()) {
+      const stored = await unlessDamaged(this.#catalog.read(saved, signal))
+      if (stored === undefined) continue
+      await own.endKeys(stored.keys)
+      break
+    }
+    this.#hasComparedKeys = true
   }
 
   /**

@@ -6,7 +6,7 @@ import { SET_BACK_STEP, setBacksOf } from '@dbcluster/protocol/internal'
 import { clockOf } from '../backup-clock.js'
 import type { BackupsComponents, WantedCopy } from '../backups-components.js'
 import type { BackupCatalog, SavedBackup } from '../catalog/backup-catalog.js'
-import type { AboutCopy } from '../catalog/backup-record.js'
+import type { AboutCopy, BackupRecord } from '../catalog/backup-record.js'
 import type { Copy } from '../catalog/copy.js'
 import { backupsInOrder, inOrder, standingOf } from '../catalog/copy-order.js'
 import type { Backup } from '../catalog/listing.js'
@@ -27,7 +27,8 @@ export interface CopierConfig {
 }
 
 /** The dependencies of a copier. */
-export interface CopierComponents extends Pick<BackupsComponents, 'copy' | 'confirm' | 'clock' | 'nowMs'> {
+export interface CopierComponents
+  extends Pick<BackupsComponents, 'copy' | 'confirm' | 'dataVersionOf' | 'clock' | 'nowMs'> {
   readonly setBacks: SetBacks
   catalog(): BackupCatalog
   /** Returns the writer that archives writes in the backup store, or undefined while this node archives none. */
@@ -94,10 +95,14 @@ export class Copier {
     try {
       // A copy that is made after the listing cannot be behind it, unless the disks were set back.
       const listing = await this.#components.catalog().listing(database, signal)
+      const versionNow = async () =>
+        history === undefined && endedCluster === undefined ? this.#components.dataVersionOf?.(database) : undefined
+      const versionBefore = await versionNow()
       // The history of writes can be replayed only on an image: a copy of the exact state at one Raft index.
       const copied = await this.#components.copy({ ...wanted, ...(history && { asImage: true }) }, file, signal)
       if (copied === undefined) return undefined
       const { endedAtMs } = copied
+      const dataVersion = (await versionNow()) === versionBefore ? versionBefore : undefined
       const known = copied.mayLackSettings ? await this.#withStoredSettings(copied.about, signal) : copied.about
       const applied = copied.position?.index
       const isImage = history !== undefined && applied !== undefined && copied.isImage === true
@@ -105,13 +110,17 @@ export class Copier {
       const copiedMs = isImage ? clock.nowMs() : nowMs
       // The replica may cut its log as soon as the store has it.
       const lastWrite = isImage && copied.position && (await history.lastWriteUpTo(database, copied.position, signal))
-      const about = { ...known, ...(lastWrite && { last_write: lastWrite }) }
+      const about = {
+        ...known,
+        ...(lastWrite && { last_write: lastWrite }),
+        ...(dataVersion !== undefined && { data_version: dataVersion }),
+      }
       // A node with a faster clock may have dated its last write.
       const writtenMs = isImage ? await history.cover(database, applied, signal) : 0
       const takenAtMs = endedAtMs ?? Math.max(copiedMs, writtenMs)
       const { position, isUnsure } = await this.#place(
         copied,
-        { listing, isConfirmed: endedAtMs === undefined },
+        { listing, isConfirmed: endedAtMs === undefined, dataVersion },
         signal,
       )
       if (isUnsure) return undefined
@@ -185,7 +194,7 @@ export class Copier {
       rest === undefined
         ? ageMs >= 0 && ageMs < this.#config.intervalMs
         : restOf(record, backup.note?.position) === rest
-    if (!isCurrent || (await this.#mayBeAbandoned(subject, { backup, listed }))) return undefined
+    if (!isCurrent || (await this.#mayBeAbandoned(subject, { backup, record, listed }))) return undefined
     const index = backup.note?.position?.index
     if (rest !== undefined && index !== undefined && index > SEED_INDEX)
       this.#components.history()?.release(subject, index)
@@ -195,9 +204,13 @@ export class Copier {
   /** Disks that were set back count their runs and generations again, so a backup can seem current although the database never had its rows. */
   async #mayBeAbandoned(
     subject: Subject,
-    { backup, listed }: { readonly backup: Backup; readonly listed: readonly Backup[] },
+    {
+      backup,
+      record,
+      listed,
+    }: { readonly backup: Backup; readonly record: BackupRecord; readonly listed: readonly Backup[] },
   ): Promise<boolean> {
-    const { catalog, history, confirm } = this.#components
+    const { catalog, history, confirm, dataVersionOf } = this.#components
     const position = backup.note?.position
     if (setBacksOf(position?.recovery) !== catalog().setBackMarks.countOf(subject)) return true
     // The history has compared its log.
@@ -206,7 +219,8 @@ export class Copier {
     if (position === undefined) return false
     const own = await confirm(subject.database)
     if (own === undefined || own.recovery !== position.recovery % SET_BACK_STEP) return true
-    return subject.rest === undefined ? own.index < position.index : own.index !== position.index
+    if (own.index !== position.index) return subject.rest !== undefined || own.index < position.index
+    return record.data_version !== undefined && record.data_version !== (await dataVersionOf?.(subject.database))
   }
 
   /** For a deleted or replaced database, finds an intact backup that is at least as new as this node's quarantined replica. */

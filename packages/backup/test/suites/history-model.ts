@@ -42,12 +42,6 @@ class Play {
   /** Starts all nodes from the last copy of their disks. */
   #goBack: (() => void) | undefined
   readonly #setBacksMs: number[] = []
-  /** When a database ended that its nodes may not have compared with the store since a set-back. */
-  readonly #uncomparedMs: number[] = []
-  /** How many set-backs the nodes had found before the last one. */
-  #foundBefore = 0
-  /** The set-backs after which a log was cut at the end of the store, before any node had found them. */
-  readonly #cutEarlyMs: number[] = []
   /** Of 100 calls to the store. */
   #failing = 0
 
@@ -104,7 +98,7 @@ class Play {
       renew: [2, () => net.nodes.has(2) && net.renewReplica(2)],
       stop: [2, (id) => net.nodes.size > 2 && net.stop(id)],
       start: [3, () => net.start(this.#random(3))],
-      cut: [1, () => lose(() => this.#cut())],
+      cut: [1, () => lose(() => net.snapshot({ ignoresHolds: true }))],
       recover: [1, () => lose(() => net.recover())],
       copyDisks: [
         2,
@@ -139,7 +133,6 @@ class Play {
 
   async #replace(): Promise<void> {
     const [content, endedMs] = [1 + this.#random(1_000_000), this.#net.nowMs]
-    this.#noteEnd()
     // The file is offered to the store only once.
     if (this.#failing > 0) this.#lossesMs.push(endedMs)
     await this.#net.replace(content)
@@ -157,7 +150,6 @@ class Play {
     await this.#wait(HOUR_MS)
     this.#failing = failing
     this.#goBack()
-    this.#foundBefore = this.#found
     this.#setBacksMs.push(net.nowMs)
     this.#lossesMs.push(net.nowMs)
     this.#truth.push({ fromMs: net.nowMs, content: net.database().contentAt() })
@@ -168,38 +160,7 @@ class Play {
     return this.#net.warnings.filter(({ message }) => message.includes('were set back')).length
   }
 
-  #cut(): void {
-    const setBackMs = this.#setBacksMs.at(-1)
-    if (setBackMs !== undefined && this.#found === this.#foundBefore && this.#endsWithStore())
-      this.#cutEarlyMs.push(setBackMs)
-    this.#net.snapshot({ ignoresHolds: true })
-  }
-
-  /** Whether the log ends at the index at which the stored one does. A cut at another index leaves a gap, or entries to compare. */
-  #endsWithStore(): boolean {
-    const { clusterId, lastIndex } = this.#net.database()
-    const names = this.#store.segments().flatMap((key) => parseSegmentName(key) ?? [])
-    const ends = names.filter(({ timeline }) => timeline.clusterId === clusterId).map(({ last }) => last)
-    return lastIndex === Math.max(...ends)
-  }
-
-  /** A limit that DESIGN.md states: a log that has lost the end of the store before its comparison counts as continuing. */
-  #mayMix(atMs: number): boolean {
-    return this.#cutEarlyMs.includes(this.#setBacksMs.findLast((setBackMs) => setBackMs <= atMs) ?? 0)
-  }
-
-  #noteEnd(): void {
-    const setBackMs = this.#setBacksMs.at(-1)
-    if (setBackMs !== undefined && this.#net.nowMs - setBackMs < HISTORY.intervalMs) this.#uncomparedMs.push(setBackMs)
-  }
-
-  /** The new writes of an uncompared database continue the stored log. That hides a gap at its end, which a recovery has left. */
-  #hidesLoss(atMs: number): boolean {
-    return this.#uncomparedMs.some((setBackMs) => this.#lossesMs.some((lossMs) => atMs < lossMs && lossMs < setBackMs))
-  }
-
   #delete(): void {
-    this.#noteEnd()
     this.#net.delete()
     this.#exists = false
   }
@@ -261,7 +222,6 @@ class Play {
       const restored = await net.restore(atMs)
       if (restored?.content === heldAt(atMs)) return
       if (isUndated(restored) || (restored === undefined && (await this.#mayRefuse(DATABASE, atMs)))) return
-      if (this.#hidesLoss(atMs) || this.#mayMix(restored?.timeMs ?? atMs)) return
       const found = `at ${atMs} a restore gave ${JSON.stringify(restored)}, and the database held ${heldAt(atMs)}`
       if (isSettled && this.#lossesMs.length === 0) throw new Error(found)
       // The store may lack the moment. The restore must then say so, and give the true state of the time that it names.

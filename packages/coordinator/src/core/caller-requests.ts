@@ -8,7 +8,16 @@ import type {
   SettingValues,
   StopRecord,
 } from '@dbcluster/protocol'
+import type { SyncMark } from '@dbcluster/protocol/internal'
 import type { Verification } from './replica/integrity.js'
+
+/** A log of pages that wants the next generation. */
+interface SyncClaimRequest {
+  readonly log: string
+  readonly seed: number
+  /** The claims that the backup store remembers. @internal */
+  readonly marks?: readonly SyncMark[]
+}
 
 /** One database, by its internal name. */
 interface Named {
@@ -153,7 +162,7 @@ export interface CallerRequests {
    * Exchanges a database's record with a majority. Its `sync` then has each claim that was confirmed before. Errors as for `changeSettings`.
    * @param about.claim first claims the next generation for this log of pages
    */
-  confirmSync(about: Named & { readonly claim?: { readonly log: string; readonly seed: number } | undefined }): {
+  confirmSync(about: Named & { readonly claim?: SyncClaimRequest | undefined }): {
     readonly record: DatabaseRecord
   }
   /** Starts or ends the drain of this node. During a drain, its replicas move away and it gets no new ones. */

@@ -27,3 +27,6 @@ export const SyncClaimSchema = Type.Object(
 )
 /** The newest generation of frames for the embedded replicas of a database. It is unrelated to the generation of the decree. */
 export type SyncClaim = Static<typeof SyncClaimSchema>
+
+/** What the backup store keeps of a confirmed claim. */
+export type SyncMark = Pick<SyncClaim, 'lineage' | 'life' | 'generation'>

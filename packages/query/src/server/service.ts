@@ -1,4 +1,11 @@
-import { type Call, type CopiedState, type CopyOptions, confirmPosition, copyWhole } from '@dbcluster/admin'
+import {
+  type Call,
+  type CopiedState,
+  type CopyOptions,
+  confirmPosition,
+  copyWhole,
+  dataVersionHere,
+} from '@dbcluster/admin'
 import { type JobRunner, withBytes } from '@dbcluster/jobs'
 import {
   type CancelSignal,
@@ -143,6 +150,9 @@ export class QueryService {
 
   /** See {@link confirmPosition}. @internal */
   readonly confirmPosition = (name: string) => confirmPosition(this.#node, name)
+
+  /** See {@link dataVersionHere}. @internal */
+  readonly dataVersionHere = (name: string) => dataVersionHere(this.#node, name)
 
   /** Entries of a database's log as its history stores them. */
   annotate(name: string, entries: readonly LogEntry[]): Promise<readonly HistoryRecord[]> {

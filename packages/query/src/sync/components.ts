@@ -10,7 +10,7 @@ export type SyncResult = OperationResults['sync']
 export interface SyncComponents
   extends Pick<
     AdminComponents,
-    'coordinator' | 'gates' | 'logger' | 'network' | 'reader' | 'replicas' | 'transfersDirectory'
+    'backups' | 'coordinator' | 'gates' | 'logger' | 'network' | 'reader' | 'replicas' | 'transfersDirectory'
   > {
   readonly databases: LocalDatabases
   readonly pageLogs: PageLogs

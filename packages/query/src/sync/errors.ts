@@ -44,6 +44,13 @@ export const noMajority = (cause: unknown): DbClusterError =>
     cause,
   })
 
+/** The cause names the store, which a client must not see. */
+export const noStore = (cause: unknown): DbClusterError =>
+  new DbClusterError('BACKUP_STORE_FAILED', 'this sync needs the backup store, which the node cannot read', {
+    hint: 'the local file can still be read: sync again when the store is back. `dbcluster doctor` checks it',
+    cause,
+  })
+
 /** The client's error for what a log or its capture has thrown, and whether the log must end. */
 export const explain = (cause: unknown): { readonly error: DbClusterError; readonly endsLog: boolean } => {
   if (isDbClusterError(cause)) return { error: cause, endsLog: false }

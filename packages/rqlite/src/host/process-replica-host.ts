@@ -227,6 +227,7 @@ export class ProcessReplicaHost implements ReplicaHost {
     await this.#marks.forget(name)
     this.#rebuilds.forget(name)
     this.logs.holds.forget(name)
+    this.logs.cuts.forget(name)
     this.#components.ports.release(name)
   }
 

@@ -88,6 +88,7 @@ export class ReplicaStarter {
     const { process, end } = hosted
     this.#host.hosted.set(name, hosted)
     this.#host.logs.holds.onLaunch(name, spec.start)
+    this.#host.logs.cuts.onLaunch(name, spec.start)
     rebuilds.onStart(name, request.overrules === true)
     const prove = rebuilds.isSuspect(name) ? hosted.prove : undefined
     listenTo(process, request, { listener, logger, prove, signal: end.signal, recovery: spec.recovery ?? 0 })

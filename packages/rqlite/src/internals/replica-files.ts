@@ -32,6 +32,8 @@ export interface ReplicaFiles {
   readonly snapshotUnsynced: string
   /** The file that names the newest snapshot that has been synced to disk. */
   readonly snapshotSynced: string
+  /** A marker file that exists while the Raft log lacks entries which the history had not released. */
+  readonly unheldCut: string
   /** The SQLite file. rqlited rebuilds it when it starts, and when it installs a snapshot. */
   readonly database: string
   /** The write-ahead log of the SQLite file. */
@@ -57,6 +59,7 @@ export const replicaFiles = (directory: string): ReplicaFiles => {
     snapshotOpen: `${folder}snapshot.open`,
     snapshotUnsynced: `${folder}snapshot.unsynced`,
     snapshotSynced: `${folder}snapshot.synced`,
+    unheldCut: `${folder}log.unheld`,
     database,
     wal,
     log: `${folder}rqlited.log`,

@@ -1,5 +1,6 @@
 import { DbClusterError, type HistoryPosition, type HistoryRecord, splitInternalName } from '@dbcluster/protocol'
 import type { Backup } from '../../catalog/listing.js'
+import { SPREAD_MAX_MS } from '../../catalog/set-backs.js'
 import { type Restorable, takenAtMs } from '../../restorable.js'
 import type { HistoryStore } from '../history-store.js'
 import type { Timeline } from '../segment-name.js'
@@ -83,9 +84,11 @@ export const chainOf = (planning: Planning, { key, index }: Start, end: ReplayEn
 export const gapAfter = (planning: Planning, start: Start, chain: Chain): Gap | undefined => {
   const { backups, shipped, network, timelines } = planning
   const { key } = start
+  const overMs = overAtMs(planning, key)
   const toMs =
     statesOf(planning, key).find(({ index }) => index > chain.lastIndex)?.timeMs ??
-    afterRecovery(backups, key)?.takenAtMs
+    afterRecovery(backups, key)?.takenAtMs ??
+    (chain.segments.some(({ throughMs }) => throughMs > overMs) ? overMs : undefined)
   const isRecovery = (one: TimelineKey): boolean =>
     isSameTimeline({ ...one, recovery: key.recovery }, key) && one.recovery > key.recovery
   const head = shipped && { network, ...shipped }
@@ -100,11 +103,23 @@ export const endOf = (planning: Planning, start: Start, chain: Chain): number =>
   const { segments, lastIndex } = chain
   // A copy without the chain's last write proves nothing about later times: its replica lagged, or its disk was set back.
   const writtenIndex = lastWriteIn(chain)?.last ?? 0
+  const overMs = overAtMs(planning, start.key)
   const state = statesOf(planning, start.key).findLast(
-    ({ index, mayLag }) => index >= writtenIndex && index <= lastIndex && !mayLag,
+    ({ index, timeMs, mayLag }) => index >= writtenIndex && index <= lastIndex && timeMs <= overMs && !mayLag,
   )
-  return Math.max(start.timeMs, segments.at(-1)?.throughMs ?? 0, state?.timeMs ?? 0)
+  const segment = segments.findLast(({ throughMs }) => throughMs <= overMs)
+  return Math.max(start.timeMs, segment?.throughMs ?? 0, state?.timeMs ?? 0)
 }
+
+/**
+ * The time by which a recovery or the end of its generation had ended a timeline. A later segment or copy of it comes from disks that were
+ * set back, or from a node that was away. So it does not show that the timeline had no other writes until then.
+ */
+const overAtMs = ({ backups }: Planning, key: TimelineKey): number =>
+  Math.min(
+    afterRecovery(backups, key)?.takenAtMs ?? Number.POSITIVE_INFINITY,
+    ...anchorsOf(backups, key).flatMap(({ backup }) => (backup.isFinal ? backup.takenAtMs + SPREAD_MAX_MS : [])),
+  )
 
 /** The index that a copy had at its time. */
 interface State extends Pick<Start, 'index' | 'timeMs'> {

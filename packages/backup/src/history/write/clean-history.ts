@@ -1,5 +1,6 @@
 import { setBacksOf } from '@dbcluster/protocol/internal'
 import type { BackupCatalog } from '../../catalog/backup-catalog.js'
+import { type Cleaning, isForgotten } from '../../catalog/clean-catalog.js'
 import { comparePositions, groupsOf } from '../../catalog/copy-order.js'
 import type { Backup, Databases } from '../../catalog/listing.js'
 import { lastPurgeOf } from '../../catalog/purge-mark.js'
@@ -29,6 +30,7 @@ export interface HistoryCleaning {
   readonly keepMs: number
   readonly keepEndedMs: number
   stateOf(database: string, generation: number): LifeState
+  readonly generationOf?: Cleaning['generationOf']
   /** By database: the ages of its backups at its last cleaning. Nothing expires while they stay the same. */
   readonly cleaned: Map<string, string>
   readonly signal: AbortSignal
@@ -105,7 +107,8 @@ const expiredUntil = async (
   const successors = backups.filter(
     (one) => !one.isFinal && isOlder(one, keepMs) && !oldImages.some(({ backup }) => backup === one),
   )
-  const isAbandoned = catalog.setBackMarks.countOf(timeline) > setBacksOf(timeline.recovery)
+  const isAbandoned =
+    catalog.setBackMarks.countOf(timeline) > setBacksOf(timeline.recovery) || isForgotten(timeline, cleaning)
   const isGone = backups.length === 0 && (isAbandoned || stateOf(timeline.database, timeline.generation) === 'ended')
   const last = isGone || successors.length > 0 ? await segments.last(timeline, signal) : undefined
   if (last !== undefined) {

@@ -3,6 +3,7 @@ import type { HistoryFill } from '@dbcluster/protocol/internal'
 import type { Subject } from '../../schedule/backup-plan.js'
 import { probeStore } from '../../store/probe-store.js'
 import type { WriterContext } from './context.js'
+import type { Testimony } from './continuity.js'
 
 /** How long a node waits for a silent node that may have the missing entries. It covers a restart. No later write is stored meanwhile. */
 const SILENT_MAX_MS = 60_000
@@ -18,7 +19,10 @@ const REQUESTS_MIN = 10
 /** A shorter wait is usual after an election. */
 const WARN_AFTER_MS = 10_000
 
-/** Entries that both the store and the log of this node's replica lack. */
+/** The response of a node that has not compared its log with the store. Any other response is empty. */
+export const NOT_COMPARED = Uint8Array.of(0)
+
+/** Entries that both the store and the log of this node's replica lack. A request for none asks only for a comparison. */
 export type Missing = Omit<HistoryFill, 'database' | 'clusterId'>
 
 /** A wait for the entries after an index. */
@@ -37,6 +41,8 @@ export class FillRequests {
   readonly #context: WriterContext
   /** It begins again whenever the store has gained entries. */
   #wait: Wait | undefined
+  /** What the responses to the last request have said. */
+  testimony: Testimony = 'none'
 
   constructor(subject: Subject, context: WriterContext) {
     this.#subject = subject
@@ -48,7 +54,8 @@ export class FillRequests {
     const { source, catalog, logger, nowMs } = this.#context
     const { database, rest } = this.#subject
     const failures = await this.#request(missing, signal)
-    if (failures.length === 0) return true
+    const hasWitness = missing.afterIndex === missing.untilIndex && this.testimony === 'compared'
+    if (failures.length === 0 || hasWitness) return true
     const [{ afterIndex }, timeMs] = [missing, nowMs()]
     if (this.#wait?.afterIndex !== afterIndex)
       this.#wait = { afterIndex, sinceMs: timeMs, silentSinceMs: timeMs, requests: 0, hasWarned: false }
@@ -87,9 +94,11 @@ export class FillRequests {
     const { source } = this.#context
     const { database, clusterId } = this.#subject
     const payload = encodeMessage({ database, clusterId, ...missing })
+    this.testimony = 'none'
     const requests = (source.peersOf?.(database) ?? []).map(async (peerId) => {
       try {
-        await source.requestFill?.(peerId, payload, signal)
+        const response = await source.requestFill?.(peerId, payload, signal)
+        if (response instanceof Uint8Array && response.length === 0) this.testimony = 'compared'
         return []
       } catch (thrown) {
         const { code, message } = toDbClusterError(thrown)

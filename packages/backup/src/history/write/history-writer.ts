@@ -119,13 +119,14 @@ export class HistoryWriter {
     await Promise.all(reports.map(async (report) => this.#replicas.knownTail(report.clusterId)?.learn(report, signal)))
   }
 
-  /** Stores the entries that another node asks for. @throws DbClusterError `NOT_REPLICA` if the replica here cannot tell yet; `BACKUP_STORE_FAILED` */
-  async fill(payload: Uint8Array, signal: AbortSignal): Promise<void> {
+  /** See {@link LogTail.fill}. @throws DbClusterError `NOT_REPLICA` if the replica here cannot tell yet; `BACKUP_STORE_FAILED` */
+  async fill(payload: Uint8Array, signal: AbortSignal): Promise<boolean> {
     const fill = this.#fills.check(decodeMessage(payload))
     const present = this.#replicas.subjectOf(fill.database)
     const isAsked = ({ clusterId }: Subject): boolean => clusterId === fill.clusterId
     const subject = present && isAsked(present) ? present : (await this.#components.source.ended()).findLast(isAsked)
-    if (subject !== undefined && (await this.#replicas.tailOf(subject).fill(fill, signal))) return
+    const isCompared = subject && (await this.#replicas.tailOf(subject).fill(fill, signal))
+    if (isCompared !== undefined) return isCompared
     throw new DbClusterError('NOT_REPLICA', `the log of ${fill.database} on this node cannot be read now`)
   }
 

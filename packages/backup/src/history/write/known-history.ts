@@ -4,9 +4,9 @@ import type { Verdict } from '../../catalog/set-backs.js'
 import type { Subject } from '../../schedule/backup-plan.js'
 import type { SegmentRange, Timeline } from '../segment-name.js'
 import { timelineOf, type WriterContext } from './context.js'
-import { checkContinuity } from './continuity.js'
+import { checkContinuity, type Testimony } from './continuity.js'
 import { addGrowth, growthOf, NO_GROWTH } from './image-plan.js'
-import type { ReplicaLog } from './replica-log.js'
+import { lacksEntries, type ReplicaLog } from './replica-log.js'
 import { findStoredEnd, type StoredEnd } from './stored-end.js'
 
 /** Where the next segment begins. */
@@ -31,6 +31,8 @@ export class KnownHistory {
   readonly subject: Subject
   /** Whether the store may have changed behind the cursor: by a purge, or by another node that sends no reports. */
   isStale = false
+  /** The store's end, if the last listing has found a log that cannot be compared with it. */
+  incomparableIndex: number | undefined
   readonly #components: KnownComponents
   #recovery: number | undefined
   #cursor: Cursor | undefined
@@ -39,6 +41,8 @@ export class KnownHistory {
   #growth = NO_GROWTH
   /** Counts the events that void the image, so that a survey that was running then does not count. */
   #doubts = 0
+  /** Whether the cursor comes from a store that ends before the log begins, so that nothing was compared. */
+  #isUnproven = false
 
   constructor(subject: Subject, components: KnownComponents) {
     this.subject = subject
@@ -59,6 +63,11 @@ export class KnownHistory {
     return timelineOf(this.#components.catalog(), this.subject, this.#recovery ?? 0)
   }
 
+  /** Whether this node knows that the store has this database's own past up to an index. */
+  vouchesFor(index: number): boolean {
+    return !this.#isUnproven && (this.#cursor?.index ?? -1) >= index
+  }
+
   /** The log was read. After a recovery or a set-back the indexes are used again, so what is known of them is void. */
   onRead(recovery: number): void {
     if (recovery !== (this.#recovery ?? recovery)) {
@@ -76,9 +85,11 @@ export class KnownHistory {
    * @returns false if the replica cannot tell that now. The cursor stays then
    * @throws DbClusterError `BACKUP_STORE_FAILED`
    */
-  async locate(log: ReplicaLog, signal: AbortSignal): Promise<boolean> {
-    let verdict: Verdict = 'began'
+  async locate(log: ReplicaLog, signal: AbortSignal, testimony?: Testimony): Promise<boolean> {
+    let verdict: Verdict | undefined
     try {
+      verdict = await this.#compare(log, signal, testimony)
+      // The testimony was about the earlier lineage.
       while (verdict === 'began') verdict = await this.#compare(log, signal)
       return verdict === 'continues'
     } finally {
@@ -86,7 +97,8 @@ export class KnownHistory {
     }
   }
 
-  async #compare(log: ReplicaLog, signal: AbortSignal): Promise<Verdict> {
+  async #compare(log: ReplicaLog, signal: AbortSignal, testimony?: Testimony): Promise<Verdict> {
+    this.incomparableIndex = undefined
     const standing = await log.read({}, signal)
     if (standing === undefined) return 'unsure'
     this.onRead(standing.recovery)
@@ -94,7 +106,13 @@ export class KnownHistory {
     const known = this.#cursor
     const search = { timeline: this.timeline, applied: standing.throughIndex, isFirst: known === undefined }
     const found = await findStoredEnd(this.#components, search, signal)
-    const verdict = await checkContinuity(this.#components, { log, found, knownIndex: known?.index ?? 0 }, signal)
+    const continuation = { log, found, knownIndex: known?.index, testimony }
+    const verdict = await checkContinuity(this.#components, continuation, signal)
+    if (verdict === 'incomparable') {
+      this.incomparableIndex = Math.max(found.end.index, standing.firstIndex - 1)
+      return 'unsure'
+    }
+    if (known === undefined) this.#isUnproven = lacksEntries(standing, found.end.index)
     if (verdict !== 'continues' || (known !== undefined && known.index >= found.end.index)) return verdict
     // Another node has stored a segment, or the response to one of ours was lost.
     if (known !== undefined) this.doubtImage()
@@ -110,6 +128,7 @@ export class KnownHistory {
   /** This node has stored the segment that follows the cursor. */
   onStored({ imageIndex }: Cursor, range: SegmentRange): void {
     const growth = growthOf(range)
+    this.#isUnproven = false
     this.#growth = addGrowth(this.#growth, growth)
     this.#image &&= { ...this.#image, growth: addGrowth(this.#image.growth, growth) }
     this.#moveTo({ index: range.last, throughMs: range.throughMs, imageIndex })
@@ -164,6 +183,7 @@ export class KnownHistory {
     if (ahead < 0 || (ahead === 0 && !hasNewImage)) return
     this.doubtImage()
     this.#image = image
+    this.#isUnproven = false
     this.#moveTo({ index, throughMs, imageIndex })
   }
 

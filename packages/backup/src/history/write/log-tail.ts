@@ -4,12 +4,13 @@ import { lastPurgeOf, purgedIndexOf } from '../../catalog/purge-mark.js'
 import type { Subject } from '../../schedule/backup-plan.js'
 import { OneAtATime } from '../../store/one-at-a-time.js'
 import { sizeOf } from '../segment.js'
-import { SEED_INDEX, SEGMENT_MAX_BYTES } from '../segment-name.js'
+import { SEGMENT_MAX_BYTES } from '../segment-name.js'
 import type { ReplicaRead } from './components.js'
+import type { Testimony } from './continuity.js'
 import { dateRecords } from './date-records.js'
 import { FillRequests, type Missing } from './fill-requests.js'
 import { type Cursor, type KnownComponents, KnownHistory } from './known-history.js'
-import { ReplicaLog } from './replica-log.js'
+import { lacksEntries, partUpTo, ReplicaLog } from './replica-log.js'
 import type { PutSegment, Shipper } from './shipper.js'
 
 /** So many indexes without a write get an empty segment, so that the replicas need not keep their entries. */
@@ -104,34 +105,45 @@ export class LogTail {
       // This waits outside of a turn, because the other node may ask this one at the same time.
       passesCut = await this.#fills.send(missing, signal)
       this.known.isStale = true
+      if (!passesCut || missing.afterIndex < missing.untilIndex) continue
+      if (!(await this.locate(signal, this.#fills.testimony))) return undefined
+      passesCut = undefined
     }
   }
 
   /**
    * Stores entries that the log of another node lacks, if this log has all of them. It leaves later writes to that node, which knows their outcomes.
-   * @returns false if a later call may store more
+   * @returns whether this log is compared with the store; undefined if a later call may store more
    * @throws as {@link ship} does
    */
-  async fill({ recovery, afterIndex, untilIndex }: HistoryFill, signal: AbortSignal): Promise<boolean> {
+  async fill({ recovery, afterIndex, untilIndex }: HistoryFill, signal: AbortSignal): Promise<boolean | undefined> {
     // A follower does not list the store by itself, so it may not know of the caller's set-back.
     if (setBacksOf(recovery) > setBacksOf(this.known.timeline.recovery)) await this.locate(signal)
     const standing = await this.#log.read({}, signal)
     const first = await this.#log.read({ afterIndex }, signal)
-    if (standing?.recovery !== recovery || standing.throughIndex < untilIndex || first === undefined) return false
-    if (lacksEntries(first, afterIndex)) return true
+    if (standing?.recovery !== recovery || standing.throughIndex < untilIndex || first === undefined) return undefined
+    if (lacksEntries(first, afterIndex)) return this.known.vouchesFor(afterIndex)
     // After a set-back, the caller learns of the new lineage from its next listing.
-    if (!(await this.locate(signal))) return false
-    if (this.known.timeline.recovery !== recovery) return true
+    if (!(await this.locate(signal))) {
+      const index = this.known.incomparableIndex
+      if (index === undefined) return undefined
+      // A request for a comparison causes no further one, so two nodes never ask each other in a circle.
+      if (afterIndex === untilIndex) return false
+      await this.#fills.send({ recovery, afterIndex: index, untilIndex: index }, signal)
+      if (this.#fills.testimony !== 'compared') return false
+      if (!(await this.locate(signal, 'compared'))) return undefined
+    }
+    if (this.known.timeline.recovery !== recovery) return false
     for (let before = -1; before < this.storedIndex && this.storedIndex < untilIndex; ) {
       before = this.storedIndex
       await this.#inTurn((put) => this.#fillNext({ untilIndex, put }, signal), signal)
     }
-    return this.unreadableSinceMs === undefined
+    return this.unreadableSinceMs === undefined || undefined
   }
 
   /** Lists the store, and stores no entries. See {@link KnownHistory.locate}. */
-  locate(signal: AbortSignal): Promise<boolean> {
-    return this.#inTurn(() => this.known.locate(this.#log, signal), signal)
+  locate(signal: AbortSignal, testimony?: Testimony): Promise<boolean> {
+    return this.#inTurn(() => this.known.locate(this.#log, signal, testimony), signal)
   }
 
   /** Takes the report of another node, after the segment that is being stored. */
@@ -183,7 +195,11 @@ export class LogTail {
     const needsListing =
       cursor === undefined || known.isStale || (this.#isUnconfirmed && this.#mayBeBehind(cursor, read))
     this.#isUnconfirmed = false
-    if (needsListing) return (await known.locate(this.#log, signal)) ? { isDone: false } : { isDone: true }
+    if (needsListing) {
+      const [continues, index] = [await known.locate(this.#log, signal), known.incomparableIndex]
+      if (index === undefined) return { isDone: !continues }
+      return { isDone: false, missing: { recovery: known.timeline.recovery, afterIndex: index, untilIndex: index } }
+    }
     const missing = { recovery: read.recovery, afterIndex: cursor.index, untilIndex: read.firstIndex - 1 }
     if (options.passesCut !== true && lacksEntries(read, cursor.scanned)) return { standing, isDone: false, missing }
     const step = { read, beforeMs, doubtMs, coversAll, put }
@@ -275,14 +291,3 @@ export class LogTail {
     this.known.onStored(cursor, range)
   }
 }
-
-const partUpTo = (read: ReplicaRead, lastIndex: number): ReplicaRead => ({
-  ...read,
-  entries: read.entries.filter(({ index }) => index <= lastIndex),
-  throughIndex: Math.min(read.throughIndex, lastIndex),
-  isComplete: false,
-})
-
-/** Whether a log begins too late to continue an index. No log has the index of a seed, whose image may still wait for the store. */
-const lacksEntries = ({ firstIndex }: ReplicaRead, afterIndex: number): boolean =>
-  firstIndex > Math.max(afterIndex, SEED_INDEX) + 1

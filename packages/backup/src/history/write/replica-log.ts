@@ -73,3 +73,15 @@ export class ReplicaLog {
     }
   }
 }
+
+/** The same read, up to an index. */
+export const partUpTo = (read: ReplicaRead, lastIndex: number): ReplicaRead => ({
+  ...read,
+  entries: read.entries.filter(({ index }) => index <= lastIndex),
+  throughIndex: Math.min(read.throughIndex, lastIndex),
+  isComplete: false,
+})
+
+/** Whether a log begins too late to continue an index. No log has the index of a seed, whose image may still wait for the store. */
+export const lacksEntries = ({ firstIndex }: ReplicaRead, afterIndex: number): boolean =>
+  firstIndex > Math.max(afterIndex, SEED_INDEX) + 1

@@ -186,7 +186,9 @@ export class Cluster {
       ...this.#timeOf(member),
       stateOf: (_, generation) =>
         generation > this.#generation ? 'unknown' : generation === this.state?.generation ? 'living' : 'ended',
+      generationOf: () => this.#generation || undefined,
       confirm: async () => (this.#isAsleep || member === this.up[0] ? this.state?.position : undefined),
+      dataVersionOf: async () => member.replica?.content,
       subjects: async () => this.#subjectsOf(member),
       copy: async ({ endedCluster }, file) => {
         const removed = member.quarantine.find(({ generation }) => aboutOf(generation).cluster_id === endedCluster)

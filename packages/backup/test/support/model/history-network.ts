@@ -114,8 +114,10 @@ export class HistoryNetwork {
   snapshot({ name = DATABASE, ignoresHolds = false } = {}): void {
     for (const [id, { holds }] of this.nodes) {
       const replica = this.database(name).replicaOn(id)
-      const held = ignoresHolds ? undefined : holds.has(name) ? holds.get(name) : 0
-      replica.firstIndex = Math.max(replica.firstIndex, Math.min(replica.applied, held ?? replica.applied) + 1)
+      const released = Math.min(replica.applied, (holds.has(name) ? holds.get(name) : 0) ?? replica.applied)
+      const firstIndex = Math.max(replica.firstIndex, (ignoresHolds ? replica.applied : released) + 1)
+      replica.hasUnheldCut ||= firstIndex > Math.max(replica.firstIndex, released + 1)
+      replica.firstIndex = firstIndex
     }
   }
 
@@ -131,7 +133,7 @@ export class HistoryNetwork {
   /** A new replica takes the place of a node's own. It gets a snapshot, and so none of the earlier entries. */
   renewReplica(id: number): void {
     const database = this.read()
-    database.replicaOn(id).firstIndex = database.lastIndex + 1
+    Object.assign(database.replicaOn(id), { firstIndex: database.lastIndex + 1, hasUnheldCut: true })
     this.read()
   }
 
@@ -139,7 +141,8 @@ export class HistoryNetwork {
   recover(): void {
     this.read().recovery += 1
     this.#forgetHolds()
-    for (const replica of this.database().replicas) replica.firstIndex = this.database().lastIndex + 1
+    for (const replica of this.database().replicas)
+      Object.assign(replica, { firstIndex: this.database().lastIndex + 1, hasUnheldCut: true })
     this.read()
   }
 
@@ -251,8 +254,10 @@ export class HistoryNetwork {
       ...this.clocks.componentsOf(id),
       subjects: async () => [...current(), ...(await ended())],
       generationOf: (name) => this.#last.get(name)?.generation,
-      stateOf: (name, generation) =>
-        this.#ended.some((one) => one.name === name && one.generation === generation) ? 'ended' : 'living',
+      stateOf: (name, generation) => {
+        if (generation > (this.#last.get(name)?.generation ?? generation)) return 'unknown'
+        return this.#ended.some((one) => one.name === name && one.generation === generation) ? 'ended' : 'living'
+      },
       aboutSeeded: (name) => {
         const { generation, clusterId } = this.database(name)
         return { ...aboutOf(generation), cluster_id: clusterId, sqlite_version: this.sqliteVersion }
@@ -267,6 +272,10 @@ export class HistoryNetwork {
             index: (database.isAsleep ? database : this.read(1, name)).lastIndex,
           }
         )
+      },
+      dataVersionOf: async (name) => {
+        const database = this.#living().find((one) => one.name === name)
+        return database?.contentAt(database.replicaOn(id).applied)
       },
       logger: { ...logger, warn: (message, fields) => void this.warnings.push({ message, fields }) },
       history: this.keepsHistory ? { ...this.#logsOf(id, holds), ended, changes: changesOf(current) } : undefined,
@@ -296,7 +305,12 @@ export class HistoryNetwork {
           const { throughIndex } = database.read(id, { afterIndex: Number.MAX_SAFE_INTEGER, maxBytes: 0 })
           return `${database.recovery} ${database.leader} ${throughIndex}`
         },
-        hold: (name, index) => void holds.set(name, index),
+        hold: (name, index) => {
+          holds.set(name, index)
+          const replica = living(name)?.replicaOn(id)
+          if (replica !== undefined && (index ?? replica.firstIndex) >= replica.firstIndex - 1)
+            replica.hasUnheldCut = false
+        },
       },
       removedReplicas: {
         readLog: async (clusterId, range) => this.#ended.find((one) => one.clusterId === clusterId)?.read(id, range),
@@ -318,7 +332,7 @@ export class HistoryNetwork {
       requestFill: async (peerId, payload) => {
         const peer = this.nodes.get(Number(peerId))
         if (peer === undefined) throw new Error('the node does not answer')
-        await peer.backups.fillHistory(payload)
+        return peer.backups.fillHistory(payload)
       },
       confirmAsleep: async (name) => (living(name)?.isAsleep === true ? living(name)?.lastIndex : undefined),
       sqliteVersion: this.sqliteVersion,

@@ -59,7 +59,6 @@ export class Oracle {
     if (failed && copy?.isDamaged !== true) return `a restore failed without a reason: ${found}`
     if (copy !== undefined && copy.atMs > atMs) return `a restore gave a later state: ${found}`
     if (wanted === undefined) return undefined
-    if (copy !== undefined && standsIn(copy, wanted)) return undefined
     if (copy === undefined || copy.order < wanted.order) return `an older state passed for a newer one: ${found}`
     return hadTable(copy) ? undefined : `a generation without a table hid one with rows: ${found}`
   }
@@ -81,10 +80,3 @@ export class Oracle {
     return [...this.backups.values()].filter(({ isDamaged }) => isDamaged !== true)
   }
 }
-
-/** A limit that DESIGN.md states: after a set-back, two states can have one position. Either then stands in for a damaged backup of the other. */
-const standsIn = (copy: KnownCopy, wanted: KnownCopy): boolean =>
-  wanted.isDamaged === true &&
-  copy.generation === wanted.generation &&
-  copy.position.recovery === wanted.position.recovery &&
-  copy.position.index === wanted.position.index

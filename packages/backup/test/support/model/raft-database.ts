@@ -22,7 +22,7 @@ export class RaftDatabase {
   beganEmpty = false
   endedAtMs: number | undefined
   /** By node. */
-  readonly replicas = [0, 1, 2].map(() => ({ firstIndex: 1, applied: 2 }))
+  readonly replicas = [0, 1, 2].map(() => ({ firstIndex: 1, applied: 2, hasUnheldCut: false }))
   readonly writes: LogEntry[] = []
 
   /** @param suffix sets the cluster apart from an abandoned one of the same generation */
@@ -51,12 +51,12 @@ export class RaftDatabase {
     return this.writes.filter((write) => write.index <= index).reduce(applyWrite, this.seed)
   }
 
-  replicaOn(node: number): { firstIndex: number; applied: number } {
-    return this.replicas[node] as { firstIndex: number; applied: number }
+  replicaOn(node: number): RaftDatabase['replicas'][number] {
+    return this.replicas[node] as RaftDatabase['replicas'][number]
   }
 
   read(node: number, { afterIndex, maxBytes }: { readonly afterIndex: number; readonly maxBytes: number }): LogRead {
-    const { firstIndex, applied } = this.replicaOn(node)
+    const { firstIndex, applied, hasUnheldCut } = this.replicaOn(node)
     const all = this.writes.filter(({ index }) => index > afterIndex && index >= firstIndex && index <= applied)
     let bytes = 0
     const entries = all.filter(({ command }, at) => {
@@ -64,6 +64,12 @@ export class RaftDatabase {
       return at === 0 || bytes <= maxBytes
     })
     const isComplete = entries.length === all.length
-    return { firstIndex, entries, isComplete, throughIndex: isComplete ? applied : (entries.at(-1)?.index ?? 0) }
+    return {
+      firstIndex,
+      hasUnheldCut,
+      entries,
+      isComplete,
+      throughIndex: isComplete ? applied : (entries.at(-1)?.index ?? 0),
+    }
   }
 }

@@ -72,7 +72,7 @@ export class Settings extends Part {
     if (before instanceof DbClusterError) return answer({ ok: false, error: before })
     if (claim !== undefined) {
       const [source, lineage] = [{ peerId: context.self.peerId, log: claim.log }, lineageOf(context.roster?.epoch ?? 0)]
-      context.share(context.table.claimSync(name, { source, lineage, seed: claim.seed }))
+      context.share(context.table.claimSync(name, { source, lineage, seed: claim.seed, marks: claim.marks }))
     }
     this.#write({ answer, request, before, isRepeat: false, endsAtMajority: true })
   }

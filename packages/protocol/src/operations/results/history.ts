@@ -67,6 +67,8 @@ export interface LogEntry {
 export interface LogRead {
   /** The oldest index that the log still has. Entries between the requested index and this one are gone. */
   readonly firstIndex: number
+  /** Some of those entries left the log before a hold had released them. @internal */
+  readonly hasUnheldCut?: boolean
   /** The read covers the log up to this index, which is committed and applied. */
   readonly throughIndex: number
   /** False if the limit of bytes has ended the read before the last applied entry. */

@@ -26,6 +26,7 @@ import { IdleReads, idleStampOf } from './idle-reads.js'
 import { LogHolds } from './log-holds.js'
 import { Replays, type ReplaysInit } from './replays.js'
 import { takeImage } from './take-image.js'
+import { UnheldCuts } from './unheld-cuts.js'
 
 /** The size of a cache with one entry per replica. An entry names a range of the Raft log that is already verified as committed and gapless. */
 const VERIFIED_RUNS_MAX = 1_000
@@ -41,6 +42,7 @@ export interface HostedLogsComponents extends Pick<ReplaysInit, 'security' | 'pr
 /** Gives access to the Raft logs of the replicas on one host. */
 export class HostedLogs implements ReplicaLogs {
   readonly holds: LogHolds
+  readonly cuts = new UnheldCuts((name) => this.#directory(name))
   readonly replays: Replays
   readonly #init: ReplicaHostInit
   readonly #components: HostedLogsComponents
@@ -58,8 +60,10 @@ export class HostedLogs implements ReplicaLogs {
   async read(name: string, range: LogRange): Promise<ReplicaLogRead | undefined> {
     const hosted = this.#components.hosted.get(name)
     try {
-      if (hosted === undefined) return await this.#readAsleep(name, range)
-      return await this.#idleReads.get(hosted, range, () => this.#readAwake(hosted, range))
+      const read = await (hosted === undefined
+        ? this.#readAsleep(name, range)
+        : this.#idleReads.get(hosted, range, () => this.#readAwake(hosted, range)))
+      return read && this.cuts.onRead(name, read.firstIndex) ? { ...read, hasUnheldCut: true } : read
     } catch (error) {
       if (error instanceof BoltBusyError || (error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
       throw error
@@ -73,6 +77,7 @@ export class HostedLogs implements ReplicaLogs {
 
   hold(name: string, afterIndex: number | undefined): void {
     const { hosted, tasks, snapshots } = this.#components
+    this.cuts.onHold(name, afterIndex ?? Number.POSITIVE_INFINITY)
     if (!this.holds.set(name, afterIndex) || afterIndex === 0 || hosted.has(name)) return
     // The archive now needs a different range of log entries, perhaps fewer. So try again to shrink the sleeping replica's Raft log.
     const free = async (): Promise<void> => {

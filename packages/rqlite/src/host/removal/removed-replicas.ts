@@ -7,6 +7,7 @@ import { replicaFiles } from '../../internals/replica-files.js'
 import { snapshotIndexByName } from '../../internals/snapshot-files.js'
 import { readProcessRecord } from '../../process/process-record.js'
 import { readMember } from '../../process/raft-state.js'
+import { hasUnheldCut } from '../logs/unheld-cuts.js'
 import { recoveryOnDisk } from '../start/lineage.js'
 import { readStopRecord } from '../stop-record.js'
 import { checksumsOfRows, readLastState } from './last-state.js'
@@ -100,7 +101,9 @@ export class RemovedReplicas {
     const [directory, replica] = [...this.#known].findLast(([, one]) => one?.clusterId === clusterId) ?? []
     if (directory === undefined || replica?.position === undefined) return undefined
     const { index, estimated } = replica.position
-    return readCommitted({ directory, appliedIndex: estimated ? await snapshotIndexByName(directory) : index }, range)
+    const appliedIndex = estimated ? await snapshotIndexByName(directory) : index
+    const read = await readCommitted({ directory, appliedIndex }, range)
+    return hasUnheldCut(directory) ? { ...read, hasUnheldCut: true } : read
   }
 }
 
