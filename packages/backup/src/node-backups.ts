@@ -14,6 +14,7 @@ import { lifeIdOf } from '@dbcluster/protocol/internal'
 import { Backups } from './backups.js'
 import type { BackupsComponents, BackupsInit, CopiedDatabase } from './backups-components.js'
 import type { AboutCopy } from './catalog/backup-record.js'
+import { earlierEntriesOf } from './encryption/earlier-entries.js'
 import { EncryptedStore } from './encryption/encrypted-store.js'
 import type { HistoryComponents } from './history/write/components.js'
 import type { HistorySource } from './history/write/context.js'
@@ -130,6 +131,7 @@ export const createNodeBackups = async (
   const isSameStore = (await recallStore(dataDir, opened.place).catch(() => undefined)) !== undefined
   const encrypted = new EncryptedStore(opened, {
     keys,
+    earlier: await earlierEntriesOf(dataDir, { hasKey: keys !== undefined, isSameStore }),
     isStrict: encryption?.isStrict,
     trustMs: 'directory' in store ? DIRECTORY_KEYS_TRUST_MS : BUCKET_TRUST_MS,
   })

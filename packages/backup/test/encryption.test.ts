@@ -1,10 +1,13 @@
 import { randomBytes } from 'node:crypto'
-import { rmSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { describe, expect, test } from '@jest/globals'
 import { Decrypter } from 'age-encryption'
 import { encryptedSize } from '../src/encryption/age.js'
 import { type BackupKeys, createBackupKey, parseBackupKeys } from '../src/encryption/backup-keys.js'
-import { EncryptedStore, keyMarkOf } from '../src/encryption/encrypted-store.js'
+import { earlierEntriesOf } from '../src/encryption/earlier-entries.js'
+import { ALLOWANCE, EncryptedStore, keyMarkOf } from '../src/encryption/encrypted-store.js'
 import type { BackupStore } from '../src/store/backup-store.js'
 import { readBytes, writeBytes } from '../src/store/small-entries.js'
 import { encryptAll } from '../src/tasks/encrypt-all.js'
@@ -85,14 +88,42 @@ test.each([
     })
 })
 
-test('entries from before the key are read, unless the store is strict', async () => {
+const REFUSED = { code: 'BACKUP_DAMAGED', message: expect.stringContaining('is not encrypted') }
+const earlier = { onAllowed: async () => undefined }
+
+test('a new encrypted store refuses an unencrypted entry, and encryptAll does not make it genuine', async () => {
+  const { raw, store, stored } = await storeWith(Buffer.from('{}'))
+  await put(raw, Buffer.from('forged'))
+  for (const allowance of [Buffer.from(JSON.stringify({ key: ALLOWANCE })), stored]) {
+    raw.entries.set(ALLOWANCE, allowance)
+    await expect(get(store)).rejects.toMatchObject(REFUSED)
+  }
+  expect(await encryptAll(raw, oldKeys, { signal })).toMatchObject({ rewritten: 0, damaged: ['databases/a'] })
+  expect(String(await get(new EncryptedStore(raw, { keys: oldKeys, isStrict: false })))).toBe('forged')
+})
+
+test('all nodes read the entries from before the key until encryptAll, unless they are strict', async () => {
   const raw = new MemoryStore()
   await put(raw, Buffer.from('plain'))
+  await put(new EncryptedStore(raw, { keys: oldKeys, earlier }), Buffer.from('secret'), 'databases/b')
   expect(String(await get(new EncryptedStore(raw, { keys: oldKeys })))).toBe('plain')
-  await expect(get(new EncryptedStore(raw, { keys: oldKeys, isStrict: true }))).rejects.toMatchObject({
-    code: 'BACKUP_DAMAGED',
-    message: expect.stringContaining('is not encrypted'),
-  })
+  await expect(get(new EncryptedStore(raw, { keys: oldKeys, isStrict: true }))).rejects.toMatchObject(REFUSED)
+  await encryptAll(raw, oldKeys, { signal })
+  await put(raw, Buffer.from('forged'))
+  await expect(get(new EncryptedStore(raw, { keys: oldKeys }))).rejects.toMatchObject(REFUSED)
+})
+
+test('a node allows earlier entries once, and only if it has used the store without its key', async () => {
+  const dataDir = mkdtempSync(join(tmpdir(), 'dbcluster-earlier-'))
+  const start = (hasKey: boolean, isSameStore: boolean) => earlierEntriesOf(dataDir, { hasKey, isSameStore })
+  expect([await start(true, false), await start(true, true), await start(false, true)]).toEqual(
+    Array(3).fill(undefined),
+  )
+  const first = await start(true, true)
+  expect(first).toBeDefined()
+  await first?.onAllowed()
+  expect(await start(true, true)).toBeUndefined()
+  rmSync(dataDir, { recursive: true })
 })
 
 test('nothing is written while a node could not read it', async () => {
@@ -136,7 +167,7 @@ test('encryptAll does not bring back what a purge deletes meanwhile', async () =
     net.write()
     await net.tick(waitMs)
   }
-  net.store = new EncryptedStore(raw, { keys: oldKeys })
+  net.store = new EncryptedStore(raw, { keys: oldKeys, earlier })
   for (const id of [0, 1, 2]) net.start(id)
   await put(net.store, Buffer.from('marks the store'))
   const upload = raw.put.bind(raw)
@@ -166,7 +197,7 @@ test('after encryptAll, the new key alone restores each moment from before any k
   })
   const moments = []
   for (const keys of [undefined, oldKeys, bothKeys]) {
-    current = new EncryptedStore(raw, { keys })
+    current = new EncryptedStore(raw, { keys, earlier })
     for (const waitMs of [2_000, HOUR_MS, 2_000]) {
       moments.push({ content: net.write(), atMs: net.nowMs })
       await net.tick(waitMs)

@@ -22,7 +22,7 @@ export interface BackupConfig {
   /** An absolute directory, or a bucket. */
   readonly store: { readonly directory: string } | { readonly s3: S3BackupConfig }
   /** The absolute path of the keys, and whether entries without encryption are refused. Absent: nothing is encrypted. */
-  readonly encryption?: { readonly keyFile: string; readonly isStrict: boolean } | undefined
+  readonly encryption?: { readonly keyFile: string; readonly isStrict?: boolean | undefined } | undefined
   readonly intervalMs: number
   readonly keepMs: number
   /** How often new writes are stored and merged, and how long they are kept: at most `keepMs`. Absent: there is no history. */

@@ -8,20 +8,28 @@ import {
   keysIn,
   type StoredEntry,
 } from '../store/backup-store.js'
-import { writeJson } from '../store/small-entries.js'
+import { readJson, writeJson } from '../store/small-entries.js'
+import { unlessDamaged } from '../store/store-errors.js'
 import { DecryptionError, decrypt, encrypt, peek } from './age.js'
 import type { BackupKey, BackupKeys } from './backup-keys.js'
 
 /** Has a folder for each key that has encrypted an entry. */
 export const KEY_MARKS = 'encryption'
+/** While this entry exists, unencrypted ones are accepted. It is encrypted and holds its key, so only a node can make it. */
+export const ALLOWANCE = `${KEY_MARKS}/earlier/allowed.json`
 const TRUST_MS = 60_000
 
 /** The settings of an {@link EncryptedStore}. */
 export interface EncryptionInit {
   /** Absent: it encrypts nothing, and refuses a store that others encrypt. */
   readonly keys?: BackupKeys | undefined
-  /** Whether an entry that is not encrypted counts as damaged. Anybody who can write to the store could have made it. @default false */
+  /**
+   * Whether an entry that is not encrypted counts as damaged. Anybody who can write to the store could have made it.
+   * @default true with keys, unless the nodes have used the store before the key, and `encryptAll` has not run since
+   */
   readonly isStrict?: boolean | undefined
+  /** This node has used the store before the key, so it allows unencrypted entries for all nodes. @internal */
+  readonly earlier?: { onAllowed(): Promise<void> } | undefined
   /** The marks are listed again after this time, and when an entry cannot be decrypted. @default 60_000 */
   readonly trustMs?: number
   /** Whether all nodes can read encrypted entries. @default they can */
@@ -38,11 +46,15 @@ export class EncryptedStore implements BackupStore {
   readonly #init: EncryptionInit
   #marks: readonly string[] = []
   #trustedUntilMs = 0
+  /** Until this node has written the allowance. */
+  #earlier: EncryptionInit['earlier']
+  #allowedUntilMs = 0
 
   constructor(store: BackupStore, init: EncryptionInit) {
     this.place = store.place
     this.#store = store
     this.#init = init
+    this.#earlier = init.isStrict === true ? undefined : init.earlier
   }
 
   get requests(): StoreRequests | undefined {
@@ -60,10 +72,15 @@ export class EncryptedStore implements BackupStore {
   /** @throws DbClusterError `BACKUP_DAMAGED` if a byte was changed */
   async *get(key: string, signal: AbortSignal): AsyncGenerator<Uint8Array> {
     await this.checkKeys(signal)
-    const { keys, isStrict } = this.#init
-    const { isEncrypted, content, close } = await peek(this.#store.get(key, signal))
+    let peeked = await peek(this.#store.get(key, signal))
+    if (!peeked.isEncrypted && !this.#isAllowed()) {
+      // A store may serve only one call at a time.
+      await peeked.close()
+      if (!(await this.#readAllowance(signal))) throw notEncrypted(key)
+      peeked = await peek(this.#store.get(key, signal))
+    }
+    const [{ keys }, { isEncrypted, content, close }] = [this.#init, peeked]
     try {
-      if (!isEncrypted && isStrict === true) throw notEncrypted(key)
       yield* isEncrypted ? decrypt(content, keys ?? []) : content
     } catch (error) {
       if (!(error instanceof DecryptionError)) throw error
@@ -128,8 +145,36 @@ export class EncryptedStore implements BackupStore {
     }
   }
 
-  async #mark({ id }: BackupKey, signal: AbortSignal): Promise<void> {
+  /** Whether an unencrypted entry is accepted without a request to the store. */
+  #isAllowed(): boolean {
+    const { keys, isStrict } = this.#init
+    if (isStrict !== undefined) return !isStrict
+    return keys === undefined || this.#earlier !== undefined || monotonicMs() < this.#allowedUntilMs
+  }
+
+  async #readAllowance(signal: AbortSignal): Promise<boolean> {
+    const { keys, isStrict, trustMs = TRUST_MS } = this.#init
+    if (isStrict === true) return false
+    const strict = new EncryptedStore(this.#store, { keys, isStrict: true })
+    const value = (await unlessDamaged(readJson(strict, ALLOWANCE, signal))) as { key?: unknown } | null | undefined
+    if (value?.key === ALLOWANCE) this.#allowedUntilMs = monotonicMs() + trustMs
+    return value?.key === ALLOWANCE
+  }
+
+  async #mark(first: BackupKey, signal: AbortSignal): Promise<void> {
     if (this.#init.mayEncrypt?.() === false) throw tooEarly(this.place)
+    await this.#markKey(first, signal)
+    const earlier = this.#earlier
+    if (earlier === undefined) return
+    const strict = new EncryptedStore(this.#store, { keys: this.#init.keys, isStrict: true })
+    await writeJson(strict, { key: ALLOWANCE, value: { key: ALLOWANCE } }, signal)
+    if (this.#earlier === undefined) return
+    this.#earlier = undefined
+    // After a failure, the next start writes the allowance again.
+    await earlier.onAllowed().catch(() => undefined)
+  }
+
+  async #markKey({ id }: BackupKey, signal: AbortSignal): Promise<void> {
     if (this.#marks.includes(id)) return
     const value = { note: 'Entries of this store are encrypted with the key that has this id. Do not delete it.' }
     await writeJson(this.#store, { key: keyMarkOf(id), value }, signal)
@@ -159,8 +204,8 @@ const lacksKey = (place: string, keys: BackupKeys | undefined, missing: readonly
 }
 
 const notEncrypted = (key: string): DbClusterError =>
-  new DbClusterError('BACKUP_DAMAGED', `${key} is not encrypted, and backup.encrypted_only is set`, {
-    hint: 'if it is from before the key, run `dbcluster backup encrypt`. If not, somebody has changed the store',
+  new DbClusterError('BACKUP_DAMAGED', `${key} is not encrypted, although this node has a key`, {
+    hint: 'somebody may have changed the store. If the file is from before the key, set backup.encrypted_only: false until `dbcluster backup encrypt` has run',
     details: { key },
   })
 

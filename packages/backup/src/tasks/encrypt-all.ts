@@ -5,7 +5,7 @@ import { readListing } from '../catalog/listing.js'
 import { purgeKeyOf } from '../catalog/purge-mark.js'
 import { DecryptionError, decrypt, peek } from '../encryption/age.js'
 import type { BackupKey, BackupKeys } from '../encryption/backup-keys.js'
-import { EncryptedStore, KEY_MARKS, keyMarkOf } from '../encryption/encrypted-store.js'
+import { ALLOWANCE, EncryptedStore, KEY_MARKS, keyMarkOf } from '../encryption/encrypted-store.js'
 import { HistoryStore } from '../history/history-store.js'
 import { enforcePurge } from '../history/write/enforce-purge.js'
 import { type BackupStore, deleteAllIn } from '../store/backup-store.js'
@@ -19,7 +19,7 @@ const FOLDERS = ['databases', 'history', 'packs', 'networks'] as const
 export interface Encrypted {
   /** How many entries were rewritten. */
   readonly rewritten: number
-  /** The names of the entries that no encryption key can decrypt. They are left unchanged. */
+  /** The names of the entries that no encryption key can decrypt, or that may be forged. They are left unchanged. */
   readonly damaged: readonly string[]
   /** The number of old object versions that the bucket refused to erase. */
   readonly keptVersions: number
@@ -27,6 +27,8 @@ export interface Encrypted {
 
 interface Encrypting {
   readonly signal: AbortSignal
+  /** False: unencrypted entries are encrypted although the nodes do not allow them. Otherwise they count as damaged. */
+  readonly isStrict?: boolean | undefined
   readonly onProgress?: (done: number, all: number) => void
 }
 
@@ -38,9 +40,9 @@ interface Encrypting {
 export const encryptAll = async (
   store: BackupStore,
   keys: BackupKeys,
-  { signal, onProgress }: Encrypting,
+  { signal, onProgress, isStrict }: Encrypting,
 ): Promise<Encrypted> => {
-  const encrypted = new EncryptedStore(store, { keys })
+  const encrypted = new EncryptedStore(store, { keys, isStrict: isStrict === false ? false : undefined })
   await encrypted.checkKeys(signal)
   // A node marks the store at its first encrypted write. Refuse an unmarked store, because the nodes may be unable to read encrypted entries.
   if (!encrypted.isMarked)
@@ -77,7 +79,7 @@ export const encryptAll = async (
     await enforcePurge(stores, mark, { signal })
   }
   const oldMarks = keys.flatMap(({ id }) => (id === keys[0].id ? [] : keyMarkOf(id)))
-  if (oldMarks.length > 0) await deleteAllIn(store, oldMarks, signal)
+  await deleteAllIn(store, [...oldMarks, ALLOWANCE], signal)
   for (const folder of [...FOLDERS, KEY_MARKS])
     keptVersions += (await encrypted.eraseDeleted(folder, Number.POSITIVE_INFINITY, signal)).count
   return { rewritten, damaged, keptVersions }

@@ -1,3 +1,4 @@
+import { Type } from '@sinclair/typebox'
 import { duration, flag, integer, optionalText, section, text } from './fields.js'
 
 /** `backup`: where copies of all databases are kept, and how long. */
@@ -45,10 +46,13 @@ export const BackupSection = section(
         'File with keys from `dbcluster backup new-key`. Nodes encrypt with the first key, and can decrypt with any ' +
         'key in the file. Default: no encryption.',
     }),
-    encrypted_only: flag({
-      default: false,
-      description: 'If true, nodes refuse unencrypted files in the backup store. Encrypt the existing files first.',
-    }),
+    encrypted_only: Type.Optional(
+      Type.Boolean({
+        description:
+          'Whether nodes refuse unencrypted files in the backup store. Default: with a key, unless the store still ' +
+          'has files from before it.',
+      }),
+    ),
     interval: duration(60_000, {
       default: '1h',
       description:

@@ -49,10 +49,14 @@ export const encryptStore = async (
   const onProgress = (done: number, all: number): void => progress.show(`${done} of ${formatCount(all, 'object')}`)
   const { rewritten, damaged, keptVersions } = await untilInterrupted(async (signal) => {
     await checkStoreIdentity(store, node.dataDir, signal)
-    return encryptAll(store, keys, { signal, onProgress })
+    return encryptAll(store, keys, { signal, onProgress, isStrict: backup.encryption?.isStrict })
   }).finally(() => progress.clear())
   process.stdout.write(`${store.place}: encrypted ${formatCount(rewritten, 'object')} with the key ${keys[0].id}\n`)
   for (const key of damaged) process.stderr.write(`${key} is damaged, and stays as it is\n`)
+  if (damaged.length > 0 && backup.encryption.isStrict !== false)
+    process.stderr.write(
+      'An unencrypted file counts as damaged if it may be forged. To trust such files, add --set backup.encrypted_only=false.\n',
+    )
   if (keptVersions > 0)
     process.stderr.write(
       `The bucket keeps ${formatCount(keptVersions, 'old version')}. Repeat this when their lock has ended.\n`,

@@ -110,7 +110,8 @@ test('after a rotation, a new network restores each moment from the store and th
   const padding = join(store, 'networks', 'padding')
   await mkdir(padding)
   for (let at = 0; at < 100; at += 1) await writeFile(join(padding, `${at}.json`), MARKED)
-  const encrypt = await dbcluster('backup', 'encrypt', ...setsWith('both.key').flatMap((set) => ['--set', set]))
+  const sets = [...setsWith('both.key'), 'backup.encrypted_only=false']
+  const encrypt = await dbcluster('backup', 'encrypt', ...sets.flatMap((set) => ['--set', set]))
   expect(encrypt).toMatchObject({ code: 0, stderr: '', stdout: expect.stringMatching(/encrypted [1-9]\d* objects/) })
   await expectEncrypted()
   await rm(padding, { recursive: true })
