@@ -135,7 +135,10 @@ test('a libSQL client sends and gets floats as floats', async () => {
     ...[2, Infinity, -0].map((value) => ({ type: 'float', value })),
     { type: 'text', value: text },
   ]
-  const result = { rows: [values], rows_read: 1, rows_written: 1, query_duration_ms: expect.any(Number) }
-  expect(await response.json()).toMatchObject({ results: [{ response: { result } }] })
+  const result = { rows: [values], affected_row_count: 1, query_duration_ms: expect.any(Number) }
+  const answer = await response.text()
+  expect(JSON.parse(answer)).toMatchObject({ results: [{ response: { result } }] })
+  // SQLite does not count the rows that a statement visits, so any figure would be wrong.
+  expect(answer).not.toMatch(/rows_read|rows_written/)
   expect(args).toEqual([[{ $real: 5 }, Infinity]])
 })

@@ -23,14 +23,12 @@ export const writeRows = ({
   )
 }
 
-/** The result of one statement. SQLite does not report the rows that it only looked at, so `rows_read` counts those returned. */
+/** The result of one statement. It has no `rows_read` and `rows_written`, because SQLite does not count the rows that it visits. */
 export const writeResult = (result: Success, wantsRows: boolean): Fields => ({
   cols: writeColumns(result),
   rows: wantsRows ? writeRows(result) : [],
   affected_row_count: result.rowsAffected,
   last_insert_rowid: writeRowid(result),
-  rows_read: result.rows?.length ?? 0,
-  rows_written: result.rowsAffected,
   query_duration_ms: result.durationMs ?? 0,
 })
 

@@ -43,7 +43,7 @@ export const writeSingleRead = (result: JsonRows, durationMs: number): string =>
     columns = JSON.stringify(writeColumns(result))
     WRITTEN_COLUMNS.set(result.columns, columns)
   }
-  const counts = `"affected_row_count":0,"last_insert_rowid":null,"rows_read":${result.count},"rows_written":0`
+  const counts = '"affected_row_count":0,"last_insert_rowid":null'
   return responseOf(executed(`{"cols":${columns},"rows":${result.rows},${counts},"query_duration_ms":${durationMs}}`))
 }
 

@@ -22,8 +22,6 @@ const ResultOutput = Type.Object({
   rows: Type.Array(Type.Array(ValueOutput)),
   affected_row_count: Type.Integer(),
   last_insert_rowid: orNull(Type.String()),
-  rows_read: Type.Integer(),
-  rows_written: Type.Integer(),
   query_duration_ms: Type.Number(),
 })
 
