@@ -178,6 +178,20 @@ test('a log that is written all the time is read without a wrong entry, and a lo
   expect(await pagesOf(file)).toBe(await pagesOf(image.file))
 }, 600_000)
 
+test('a replay may end with a large write that has failed', async () => {
+  bench = await createHostBench(binary, {}, {}, 'lan', true)
+  const one = await founder()
+  const run = async (sql: string): Promise<unknown> => (await clientOf(one).execute([{ sql }]))[0]?.error
+  await run('CREATE TABLE large (id INTEGER PRIMARY KEY, a NOT NULL)')
+  await write(one, 1)
+  // Its pages do not fit into SQLite's cache, so the WAL ends without a commit.
+  const rows =
+    'WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 8000) SELECT i, iif(i < 8000, zeroblob(500), NULL) FROM n'
+  expect(await run(`INSERT INTO large ${rows}`)).toBeDefined()
+  const file = await replayed(one, undefined, (await readLog(one)).entries)
+  expect(await pagesOf(file)).toBe(await pagesOf((await imageOf(one)).file))
+}, 600_000)
+
 test('entries that never were committed are not read, also after a snapshot has left them in the log', async () => {
   bench = await createHostBench(binary, {}, { logBytes: 1 })
   const hosts = await bench.cluster()
