@@ -16,6 +16,8 @@ export interface StreamState {
   readonly stored?: readonly (readonly [number, string])[]
   /** Whether they count. @default true */
   readonly foreignKeys?: boolean
+  /** Whether the leader knows that they are off, and no write has used that yet. @default false @internal */
+  readonly isReported?: boolean
   /** `last_insert_rowid()` in decimal digits, and `changes()`. Absent before the first write. */
   readonly past?: readonly [string, number] | undefined
 }
@@ -54,6 +56,7 @@ export const readBaton = (baton: string | null | undefined): StreamState => {
         stored,
         past,
         ...switches,
+        ...(given.isReported === true && { isReported: true }),
         ...(given.bySqlite === true && { bySqlite: true }),
       }
   } catch {}

@@ -40,7 +40,7 @@ export class Connection {
     const { transaction, ended, bySqlite, foreignKeys = true, readOnly = false, savepoints } = state
     const past = state.past && { last_insert_rowid: BigInt(state.past[0]), changes: state.past[1] }
     this.executor = executor
-    this.session = { foreignKeys, past, readOnly, savepoints }
+    this.session = { foreignKeys, isReported: state.isReported === true, past, readOnly, savepoints }
     if (ended !== undefined) this.#state = { kind: 'ended', error: fromErrorBody(ended), bySqlite }
     else if (transaction !== undefined) this.#state = { kind: 'open', name: transaction, immediate: false }
   }
@@ -112,8 +112,12 @@ export class Connection {
       if (outcome !== undefined && hasFailed(outcome)) this.#state = { kind: 'ended', error: outcome.error }
     }
     const state = this.#state
-    const { foreignKeys, past, readOnly, savepoints } = this.session
-    const kept = { foreignKeys, past: past && ([String(past.last_insert_rowid), Number(past.changes)] as const) }
+    const { foreignKeys, isReported, past, readOnly, savepoints } = this.session
+    const kept = {
+      foreignKeys,
+      ...(isReported && { isReported }),
+      past: past && ([String(past.last_insert_rowid), Number(past.changes)] as const),
+    }
     if (state.kind === 'autocommit') return kept
     if (state.kind === 'open') return { transaction: state.name, readOnly, savepoints, ...kept }
     const { code, message, hint } = state.error

@@ -28,7 +28,7 @@ export interface Interaction {
   readonly transaction: string | undefined
   /** Whether a new one keeps others from writing from the start. */
   readonly immediate: boolean
-  /** Whether foreign keys count in a new one. @default true */
+  /** Whether foreign keys count in a new one. One without statements, which is rolled back, reports a PRAGMA with this value. @default true */
   readonly foreignKeys?: boolean
   readonly statements: readonly Statement[]
   /** What to do if all of them succeed. */

@@ -3,6 +3,7 @@ import { untilFailure, untilRefusal } from './autocommit.js'
 import { refersTo } from './conditions.js'
 import type { Connection } from './connection.js'
 import { hasFailed, type Outcome, type Statement } from './executor.js'
+import { mayWrite, switchKeysOff, switchKeysOn, withdrawPragma } from './foreign-keys.js'
 import { type Ahead, DONE, Progress, type StepOutcome } from './progress.js'
 import { commits, type Session, savepointsAfter } from './session.js'
 import type { Step } from './steps.js'
@@ -25,40 +26,18 @@ export const runSteps = async (connection: Connection, steps: readonly Step[]): 
 }
 
 const runStep = async (connection: Connection, progress: Progress, step: Step): Promise<void> => {
+  const rest = (): readonly Step[] => progress.steps.slice(progress.states.length)
   if (!progress.runs(step)) progress.push(undefined)
   else if (step.kind === 'fault') progress.push({ error: step.error })
   else if (step.kind === 'blank') progress.push(DONE)
-  else if (step.kind === 'foreignKeys') {
-    // SQLite, too, ignores it within a transaction.
-    const isAlone = progress.autocommit && !step.on && step === progress.steps.at(-1)
-    if (isAlone) await reportPragma(connection)
-    progress.push(progress.autocommit ? await switchForeignKeys(connection, step.on) : DONE)
-  } else await (progress.autocommit ? runOutside : runWithin)(connection, progress, step)
-}
-
-/**
- * An ON after the stream's own OFF returns to the database's setting, and cannot fail: clients send it after a migration that has
- * committed. Any other ON goes to a node, which refuses it if the database has foreign keys off.
- */
-const switchForeignKeys = async (connection: Connection, on: boolean): Promise<Outcome> => {
-  const { session } = connection
-  const needsNode = on && session.foreignKeys
-  session.foreignKeys = on
-  if (!needsNode) return DONE
-  const [outcome = DONE] = await untilRefusal(connection, [{ sql: 'PRAGMA foreign_keys=ON', args: [], isRead: true }])
-  return hasFailed(outcome) ? outcome : DONE
-}
-
-/**
- * The client may close this stream, and begin its migration on another one. So the leader's node must know of the PRAGMA before the
- * client has its response. An empty transaction without foreign keys reports it.
- */
-const reportPragma = async ({ executor }: Connection): Promise<void> => {
-  const empty = { transaction: undefined, immediate: false, statements: [], end: 'rollback' } as const
-  await executor.interact({ foreignKeys: false, ...empty }).catch((error: unknown) => {
-    // This caller cannot switch foreign keys off, or there are no rows to lose.
-    if (!/^(?:FORBIDDEN|DATABASE_NOT_FOUND)$/.test(toDbClusterError(error).code)) throw error
-  })
+  // SQLite, too, ignores the PRAGMA within a transaction.
+  else if (step.kind === 'foreignKeys' && !progress.autocommit) progress.push(DONE)
+  else if (step.kind === 'foreignKeys')
+    progress.push(await (step.on ? switchKeysOn(connection) : switchKeysOff(connection, rest())))
+  else {
+    if (connection.session.isReported && rest().some(mayWrite)) await withdrawPragma(connection)
+    await (progress.autocommit ? runOutside : runWithin)(connection, progress, step)
+  }
 }
 
 /** Whether steps begin a transaction that they do not commit. */

@@ -9,6 +9,8 @@ export type Past = Readonly<Record<ConnectionCall['name'], number | bigint>>
 export interface Session {
   /** Whether foreign keys count in what begins from now on. */
   foreignKeys: boolean
+  /** Whether the leader knows of a `PRAGMA foreign_keys=OFF` that no write of this stream has used yet. */
+  isReported: boolean
   /**
    * Undefined before the first write. The nodes then refuse the functions. Many clients open a new stream for each statement, and
    * their users would take a 0 for an answer about the previous one.

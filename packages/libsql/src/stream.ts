@@ -69,7 +69,7 @@ export class SqlStream {
   /** Rolls back what is open. */
   async close(): Promise<void> {
     this.#texts.clear()
-    Object.assign(this.#connection.session, { foreignKeys: true, past: undefined })
+    Object.assign(this.#connection.session, { foreignKeys: true, isReported: false, past: undefined })
     await this.#connection.rollback()
   }
 

@@ -84,7 +84,8 @@ describe.each([
   test("runs SQLite's recipe for rebuilding a table as a script, in one request", async () => {
     const recipe = ['PRAGMA foreign_keys=OFF', 'BEGIN', ...REBUILD, 'PRAGMA foreign_key_check', 'COMMIT']
     expect(await script(`${recipe.join(';')}; PRAGMA foreign_keys=ON;`)).toBe('')
-    expect(executor.requests).toEqual(['interact 5 commit'])
+    // The ON also ends an earlier OFF of another stream.
+    expect(executor.requests).toEqual(['interact 5 commit', 'interact 0 rollback'])
     expect(await each(COUNTS, 'PRAGMA foreign_keys')).toEqual(['1,3', '1'])
   })
 
@@ -104,6 +105,35 @@ describe.each([
     executor.each = async () => [{ error: new DbClusterError('SQL_FORBIDDEN', 'they are off') }]
     expect(await each('PRAGMA foreign_keys=ON')).toEqual([expect.stringContaining('they are off')])
     expect(await each('PRAGMA foreign_keys=OFF', 'PRAGMA foreign_keys=ON')).toEqual([])
+  })
+
+  test.each([
+    [['PRAGMA foreign_keys=OFF'], [false]],
+    [['PRAGMA foreign_keys=OFF; SELECT 1'], [false]],
+    [
+      ['PRAGMA foreign_keys=OFF', 'PRAGMA foreign_keys=ON'],
+      [false, true],
+    ],
+    [
+      ['PRAGMA foreign_keys=OFF', 'SELECT 1', 'DELETE FROM p', 'DELETE FROM p'],
+      [false, true],
+    ],
+    [['PRAGMA foreign_keys=OFF; DELETE FROM p'], []],
+    [['PRAGMA foreign_keys=ON'], [true]],
+  ])('after the scripts %j, has reported foreign keys as %j to the leader', async (scripts, expected) => {
+    const reports: unknown[] = []
+    const interact = executor.interact.bind(executor)
+    executor.interact = (given) => {
+      if (given.statements.length === 0) reports.push(given.foreignKeys)
+      return interact(given)
+    }
+    for (const sql of scripts) expect(await script(sql)).toBe('')
+    expect(reports).toEqual(expected)
+  })
+
+  test('refuses a lone PRAGMA of a caller that cannot switch foreign keys off', async () => {
+    executor.interact = () => Promise.reject(new DbClusterError('FORBIDDEN', 'a narrow token'))
+    expect(await each('PRAGMA foreign_keys=OFF')).toEqual([expect.stringContaining('a narrow token')])
   })
 
   test('keeps foreign keys off for a write behind a read', async () => {

@@ -19,7 +19,6 @@ import type { StandingLeases } from './leases/standing-leases.js'
 import { SchemaCache } from './lookups/schema-cache.js'
 import { checkWritable } from './restrictions.js'
 import { type Seal, sealOf } from './rewrite/seal.js'
-import { LostPragmas } from './trials/lost-pragmas.js'
 import type { CommitSlots } from './writes/commit-slots.js'
 import { WriteQueue } from './writes/write-queue.js'
 
@@ -57,7 +56,6 @@ export class LocalDatabase {
   readonly changes = new Changes()
   readonly schema = new SchemaCache()
   readonly size = new SizeWatch()
-  readonly lostPragmas = new LostPragmas()
   /**
    * Until this time (`monotonicMs`), new transactions distrust private views, and get the results of their writes from rqlited.
    * The time is set whenever a view and rqlited disagree about the result of a write.

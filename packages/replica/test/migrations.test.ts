@@ -11,13 +11,17 @@ let rqlited: TestReplica
 let world: World
 let hasViews = true
 
-beforeAll(async () => {
-  rqlited = await startReplica()
+const startNode = (): void => {
   world = createWorld({
     replicas: { app_users: rqlited.replica },
     records: [recordOf('app_users')],
     reader: readerWithViews(() => hasViews),
   })
+}
+
+beforeAll(async () => {
+  rqlited = await startReplica()
+  startNode()
 })
 afterAll(async () => {
   await world.service.drain()
@@ -175,7 +179,10 @@ test('changes() in a transaction without foreign keys counts the rows of the wri
   expect((await read('SELECT n FROM counted')).flat()).toEqual([0, 7, 8, 2])
 })
 
-describeLostChildren(() => world)
+describeLostChildren(
+  () => world,
+  () => world.service.drain().then(startNode),
+)
 
 describeTriggerRowid(() => ({
   world,

@@ -123,8 +123,6 @@ describe('statements', () => {
             rows: [args],
             affected_row_count: 0,
             last_insert_rowid: null,
-            rows_read: 1,
-            rows_written: 0,
             query_duration_ms: expect.any(Number),
           },
         },
@@ -375,6 +373,9 @@ describe('@libsql/client', () => {
       const transaction = await db.transaction('write')
       await transaction.execute('DROP TABLE t')
       await expect(transaction.commit()).rejects.toThrow(hint)
+      await db.execute('PRAGMA foreign_keys=OFF')
+      await expect(db.execute('DELETE FROM t')).rejects.toThrow('came on another connection')
+      await db.execute('PRAGMA foreign_keys=ON')
       expect((await db.execute('SELECT x FROM children')).rows).toHaveLength(1)
       await expect(db.execute('PRAGMA foreign_keys = maybe')).rejects.toThrow(/write ON or OFF/)
       await expect(db.execute(orphan)).rejects.toThrow(/FOREIGN KEY constraint failed$/)

@@ -56,7 +56,7 @@ export class NodeExecutor implements Executor {
       database: this.#caller.database,
       statements: statements.map(toWireStatement),
       ...(transaction === undefined ? { immediate } : { transaction }),
-      ...(foreignKeys === false && { foreignKeys }),
+      ...(foreignKeys !== undefined && { foreignKeys }),
       ...(end && { end }),
     } as const
     const { transaction: next, results, failure } = await this.#call(operation)

@@ -29,7 +29,8 @@ interface Keyed {
 /** The maximum number of expired keys to delete when a new key is stored. The limit keeps a write fast even if many keys have expired. */
 const REMOVED_PER_KEY = 32
 
-const CREATE = [
+/** Creates the table, unless it exists. */
+export const CREATE_KEYS = [
   `CREATE TABLE IF NOT EXISTS ${KEYS_TABLE}(id BLOB PRIMARY KEY, request BLOB, expires_at INTEGER, counts TEXT) WITHOUT ROWID`,
   `CREATE INDEX IF NOT EXISTS ${KEYS_TABLE}_expiry ON ${KEYS_TABLE}(expires_at)`,
 ]
@@ -48,7 +49,7 @@ export const storeKeys = (statements: readonly Keyed[]): readonly string[] => {
   const oldest = `SELECT id FROM ${KEYS_TABLE} WHERE expires_at <= ${reachedMs} ORDER BY expires_at, id LIMIT ${REMOVED_PER_KEY * keys.length}`
   const reused = `VALUES ${keys.map(({ id }) => `(x'${id}')`).join()}`
   return [
-    ...CREATE,
+    ...CREATE_KEYS,
     `DELETE FROM ${KEYS_TABLE} WHERE id IN (SELECT id FROM (${oldest}) UNION ALL ${reused}) AND +expires_at <= ${reachedMs}`,
     `INSERT INTO ${KEYS_TABLE} VALUES ${keys.map((key) => rowOf(key, statements)).join()}`,
   ]

@@ -21,6 +21,7 @@ import { atIndex, atStatement } from '../failures.js'
 import type { QueryGates } from '../gates.js'
 import type { LocalDatabase } from '../local-database.js'
 import { knownSchema } from '../lookups/known-schema.js'
+import { mayExpectNoKeys } from '../lookups/lost-pragmas.js'
 import { readForWrite } from '../lookups/read-for-write.js'
 import type { OwnTime } from '../own-time.js'
 import { refuseLastCounts } from '../reads/read-statement.js'
@@ -77,8 +78,8 @@ export class OpenTransaction {
   readonly clusterId: string
   readonly #viewDialect: Dialect
   readonly #suspendsForeignKeys: boolean
-  /** Whether it has begun right after a `PRAGMA foreign_keys=OFF` on another connection. */
-  readonly #mayExpectNoKeys: boolean
+  /** Whether its caller has sent `PRAGMA foreign_keys=OFF` on another connection. */
+  #mayExpectNoKeys = false
   readonly #journal: Journal
   readonly #view: TransactionView
   readonly #trust: ViewTrust
@@ -98,7 +99,6 @@ export class OpenTransaction {
     this.clusterId = clusterId
     this.#viewDialect = components.viewDialect
     this.#suspendsForeignKeys = execution.foreignKeys && !foreignKeys
-    this.#mayExpectNoKeys = execution.foreignKeys && foreignKeys && database.lostPragmas.has(execution.caller)
     this.#journal = new Journal({ statementsMax: limits.statementsMax, hold: components.hold })
     this.#view = new TransactionView(this.#journal)
     this.#trust = new ViewTrust(execution)
@@ -166,7 +166,7 @@ export class OpenTransaction {
     }
     if (lock === undefined) throw notFound('rolledBack')
     if (version === undefined) throw new DbClusterError('INTERNAL', 'the writes did not run before their commit')
-    const action = this.#mayExpectNoKeys ? await findKeyAction(execution, writes, CHECKED_EARLY) : undefined
+    const action = this.#mayExpectNoKeys ? await findKeyAction(execution, writes, { from: CHECKED_EARLY }) : undefined
     if (action !== undefined) throw action.error
     const drops = new TemporaryTables(execution.planner, writes).drops()
     const statements = [...withLossCheck(writes, this.#journal.totals.state), ...drops]
@@ -196,6 +196,8 @@ export class OpenTransaction {
       Object.assign({ moment: fixedMoment(nowMs) }, one, { ownTime: this.#ownTimes.get(statements[at] as Statement) }),
     )
     await this.#prepareFor(execution, added)
+    if (this.hasWriteLock && !this.#suspendsForeignKeys)
+      this.#mayExpectNoKeys ||= mayExpectNoKeys(execution, await knownSchema(execution))
     const { state, kinds } = this.#journal.totals
     const limited = limitTogether([...kinds, ...added], execution.sizeLimit, kinds.length).slice(kinds.length)
     const schema = (): Promise<KnownSchema> => this.#schema(execution)
@@ -212,11 +214,8 @@ export class OpenTransaction {
     checkResultSize(results, { limits: execution.limits, isApplied: false })
     const { length } = this.#journal.writes
     if (this.#mayExpectNoKeys && length < CHECKED_EARLY) {
-      const action = await findKeyAction(
-        execution,
-        [...this.#journal.writes, ...last.sent.slice(0, results.length)],
-        length,
-      )
+      const sent = [...this.#journal.writes, ...last.sent.slice(0, results.length)]
+      const action = await findKeyAction(execution, sent, { from: length })
       if (action !== undefined) throw atIndex(action.error, action.at - length)
     }
     const writes = results.flatMap(({ rowsAffected }, at) => {

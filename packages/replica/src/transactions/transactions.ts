@@ -11,6 +11,7 @@ import {
 } from '@dbcluster/protocol'
 import type { Execution } from '../execution.js'
 import { mayRetry } from '../failures.js'
+import { notePragma } from '../writes/note-pragma.js'
 import { OpenTransaction, type OpenTransactionComponents } from './open-transaction.js'
 import {
   announcesCommit,
@@ -84,9 +85,9 @@ export class Transactions {
       transaction === undefined ? undefined : this.#stateOf(transaction, realmOf(execution.clusterId, principal))
     // The router can mistake a follower that has only just started for the leader. `leaseForWrite` throws in that case.
     if (state === undefined) await execution.database.leaseForWrite('weak', execution.deadline)
-    // A libSQL client has sent `PRAGMA foreign_keys=OFF` by itself.
-    if (transaction === undefined && !foreignKeys && onlyEnds(operation))
-      execution.database.lostPragmas.onPragma(execution.caller)
+    // An empty transaction that names `foreignKeys` reports the PRAGMA of a libSQL client.
+    const isPragma = transaction === undefined && operation.foreignKeys !== undefined && onlyEnds(operation)
+    if (isPragma && operation.end === 'rollback' && principal.scope !== 'read') await notePragma(execution, foreignKeys)
     if (transaction === undefined)
       return this.#run(this.#begin(execution, principal, foreignKeys), execution, operation, principal)
     if (state === undefined) throw notFound('unknown')

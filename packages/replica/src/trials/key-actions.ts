@@ -2,39 +2,63 @@ import { DbClusterError } from '@dbcluster/protocol'
 import { afterDefinition, type KnownSchema } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import { type Execution, withoutForeignKeys } from '../execution.js'
+import { atIndex } from '../failures.js'
 import { type Effects, effectsOf } from '../lookups/effects.js'
 import { knownSchema } from '../lookups/known-schema.js'
-import { LOST_PRAGMA_MS } from './lost-pragmas.js'
+import { mayExpectNoKeys } from '../lookups/lost-pragmas.js'
+import type { Program } from '../program.js'
+import type { StatementOutcome } from '../results.js'
+import { Rewriter } from '../rewrite/rewriter.js'
 import { openView } from './open-view.js'
 import { runOnView } from './run-on-view.js'
+import { tryGuesses } from './try-program.js'
 import { BEGIN, stepOf } from './view-steps.js'
 
 /** Unlike `changes()`, it counts the rows that actions change. */
 const COUNT = { sql: 'SELECT total_changes()' }
 
+const UNDONE = { result: { rowsAffected: 0, lastInsertId: 0 } }
+
+/** Whether a program needs {@link refuseKeyAction}: its caller may expect foreign keys to be off, and it may change a parent row. */
+export const mayFireUnwanted = (execution: Execution, { statements }: Program, schema: KnownSchema): boolean =>
+  mayExpectNoKeys(execution, schema) && suspectsAmong(statements, schema).length > 0
+
 /**
- * Finds the first write of a transaction that would fire an action of a foreign key, such as a cascade. It runs the statements on two
+ * Refuses a program if it would fire an action. The caller holds the write lock, so that no child row appears before the commit.
+ * @returns undefined if the program may run
+ * @throws DbClusterError the refusal of a batch, of which no statement runs
+ */
+export const refuseKeyAction = async (
+  execution: Execution,
+  { statements, atomicity }: Program,
+): Promise<readonly StatementOutcome[] | undefined> => {
+  const sent = await tryGuesses(new Rewriter(execution, statements, { atomicity }))
+  const found = await findKeyAction(execution, sent, { isBatch: atomicity === 'batch' })
+  if (found !== undefined && atomicity === 'batch') throw atIndex(found.error, found.at)
+  return found && [...statements.slice(0, found.at).map(() => UNDONE), { error: found.error }]
+}
+
+/**
+ * Finds the first write that would fire an action of a foreign key, such as a cascade. It runs the statements on two
  * views, with and without foreign keys, and compares how many rows each changes. DROP TABLE has its own guard.
  * @param sent the statements after their rewrite
- * @param from the first statement that may be at fault
+ * @param options `from` is the first statement that may be at fault. A batch goes on after a failure
  * @throws DbClusterError as {@link runOnView} does
  */
 export const findKeyAction = async (
   execution: Execution,
   sent: readonly CheckedStatement[],
-  from = 0,
+  { from = 0, isBatch = false } = {},
 ): Promise<{ readonly at: number; readonly error: DbClusterError } | undefined> => {
   const suspects = suspectsAmong(sent, await knownSchema(execution)).filter((at) => at >= from)
   if (suspects.length === 0) return undefined
-  const withKeys = await changesOf(execution, sent)
-  const without = await changesOf(withoutForeignKeys(execution), sent)
+  const withKeys = await changesOf(execution, sent, !isBatch)
+  const without = await changesOf(withoutForeignKeys(execution), sent, false)
   // Without a view, any write may fire one.
   const differs = (at: number): boolean =>
-    withKeys === undefined || (at < withKeys.length && withKeys[at] !== without?.[at])
+    withKeys === undefined || (withKeys[at] !== undefined && withKeys[at] !== without?.[at])
   const at = suspects.find(differs)
-  if (at === undefined) return undefined
-  execution.database.lostPragmas.onRefused(execution.caller)
-  return { at, error: firesAction(sent[at] as CheckedStatement) }
+  return at === undefined ? undefined : { at, error: firesAction(sent[at] as CheckedStatement) }
 }
 
 /** The indexes of the writes that may change or delete a row of a parent table. */
@@ -51,19 +75,21 @@ const suspectsAmong = (sent: readonly CheckedStatement[], first: KnownSchema): r
   })
 }
 
-/** For each statement before the first that fails. */
+/** For each statement that has run; undefined if it has failed. */
 const changesOf = async (
   execution: Execution,
   sent: readonly CheckedStatement[],
-): Promise<readonly number[] | undefined> => {
+  stopsAtFailure: boolean,
+): Promise<readonly (number | undefined)[] | undefined> => {
   const view = await openView(execution, () => [BEGIN])
   try {
     const steps = [COUNT, ...sent.flatMap((one) => [stepOf(one, false, execution.database.time.nowMs()), COUNT])]
-    const result = view && (await runOnView(execution, view, { steps, stopsAtFailure: true }))
+    const result = view && (await runOnView(execution, view, { steps, stopsAtFailure }))
     const totals = result?.outcomes.flatMap((one, at) =>
       at % 2 === 0 && 'rows' in one ? Number(one.rows[0]?.[0]) : [],
     )
-    return totals?.slice(1).map((total, at) => total - (totals[at] as number))
+    const hasFailed = (at: number): boolean => 'error' in (result?.outcomes[2 * at + 1] ?? {})
+    return totals?.slice(1).map((total, at) => (hasFailed(at) ? undefined : total - (totals[at] as number)))
   } finally {
     view?.close()
   }
@@ -74,6 +100,6 @@ const firesAction = ({ plan }: CheckedStatement): DbClusterError =>
     'SQLITE_CONSTRAINT_FOREIGNKEY',
     `PRAGMA foreign_keys=OFF came on another connection and does not apply, so the ${plan.verb} on ${plan.target} would delete or change rows that refer to it`,
     {
-      hint: `nothing of the transaction was applied. Send the PRAGMA and the transaction in one call, such as migrate() of a client without syncUrl (docs/libsql.md#migrations). If you want the foreign keys, send it again in ${LOST_PRAGMA_MS / 1_000} s`,
+      hint: 'nothing was applied. Send the PRAGMA and the writes in one call, such as migrate() of a client without syncUrl (docs/libsql.md#migrations). If you want the foreign keys, send PRAGMA foreign_keys=ON with a libSQL client and the same credential',
     },
   )

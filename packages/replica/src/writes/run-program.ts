@@ -7,7 +7,7 @@ import { isDefinition } from '../reads/describe.js'
 import { forCaller, rewriteAfter } from '../rewrite/attempts.js'
 import { isGuess } from '../rewrite/guesses.js'
 import { Rewriter } from '../rewrite/rewriter.js'
-import { findKeyAction } from '../trials/key-actions.js'
+import { mayFireUnwanted, refuseKeyAction } from '../trials/key-actions.js'
 import { needsTrial } from '../trials/needs-trial.js'
 import { tryGuesses, tryProgram } from '../trials/try-program.js'
 import { schemaToKeep, withExactCodes } from './exact-codes.js'
@@ -34,11 +34,6 @@ import type { WriteLock } from './write-queue.js'
  */
 export const runProgram = async (execution: Execution, program: Program, held?: WriteLock): Promise<Outcomes> => {
   if (!program.foreignKeys && held === undefined) checkWithoutForeignKeys(program.statements)
-  if (held === undefined && mayExpectNoKeys(execution, program)) {
-    const rewriter = new Rewriter(execution, program.statements, { atomicity: 'transaction' })
-    const found = await findKeyAction(execution, await tryGuesses(rewriter))
-    if (found !== undefined) return [...program.statements.slice(0, found.at).map(() => UNDONE), { error: found.error }]
-  }
   let committed: Committed | Way = changesSchema(program) ? 'locked' : 'group'
   while (typeof committed === 'string') committed = await runStages(execution, program, { way: committed, held })
   return committed
@@ -66,6 +61,8 @@ const runStages = async (
   }
   // The statements of an open transaction were tried and rewritten as they arrived.
   if (held !== undefined) return commit(limited, held)
+  const isSuspect = mayFireUnwanted(execution, program, schema.known)
+  if (isSuspect && way !== 'locked') return 'locked'
 
   // 2. Try a possibly slow write on a private view first, because rqlited cannot cancel a write.
   if (await needsTrial(execution, schema, statements, small?.guards)) {
@@ -78,6 +75,8 @@ const runStages = async (
   let freeSlot: (() => void) | undefined
   try {
     if (lock !== undefined || !queue.isBlocked) freeSlot = await execution.takeSlot()
+    const refused = isSuspect ? await refuseKeyAction(execution, program) : undefined
+    if (refused !== undefined) return refused
     const schemaBefore = atomicity === 'batch' ? await schemaToKeep(execution, statements) : undefined
 
     // 4. Rewrite. Times and random values become arguments, so that all replicas compute the same rows.
@@ -102,10 +101,5 @@ const runStages = async (
     lock?.end()
   }
 }
-
-const UNDONE = { result: { rowsAffected: 0, lastInsertId: 0 } }
-
-const mayExpectNoKeys = ({ database, caller, foreignKeys }: Execution, { atomicity }: Program): boolean =>
-  atomicity === 'transaction' && foreignKeys && database.lostPragmas.has(caller)
 
 const changesSchema = ({ statements }: Program): boolean => statements.some(({ plan }) => isDefinition(plan))

@@ -1,7 +1,6 @@
 import type { InteractResult, RowsResult } from '@dbcluster/protocol'
 import type { World } from '@dbcluster/query/test-world'
-import { beforeEach, describe, expect, jest, test } from '@jest/globals'
-import { LostPragmas } from '../../src/trials/lost-pragmas.js'
+import { beforeEach, describe, expect, test } from '@jest/globals'
 
 const SCHEMA = [
   'CREATE TABLE racks (id INTEGER PRIMARY KEY, label)',
@@ -19,8 +18,11 @@ const REBUILD = [
 const RESTORED = ['CREATE TABLE saved AS SELECT * FROM jars', ...REBUILD, 'INSERT INTO jars SELECT * FROM saved']
 const REPLACE = "INSERT OR REPLACE INTO racks VALUES (1, 'new')"
 
-/** The guards against rows that foreign keys delete by accident. */
-export const describeLostChildren = (world: () => World): void => {
+/**
+ * The guards against rows that foreign keys delete by accident.
+ * @param restartNode replaces the world by a new one on the same replica
+ */
+export const describeLostChildren = (world: () => World, restartNode: () => Promise<void>): void => {
   const database = 'users'
   let subject = 'test'
   const asCaller = () => ({ hops: 1, principal: { subject } })
@@ -104,7 +106,7 @@ export const describeLostChildren = (world: () => World): void => {
       expect(await jars()).toBe(2)
     })
 
-    test('fires no action of a foreign key for a moment after PRAGMA foreign_keys=OFF on another connection', async () => {
+    test('fires no action of a foreign key after PRAGMA foreign_keys=OFF on another connection', async () => {
       subject = `migrates ${kind}`
       const afterPragma = async (...sqls: readonly string[]): Promise<void> => {
         await interact([], { foreignKeys: false, end: 'rollback' })
@@ -127,15 +129,26 @@ export const describeLostChildren = (world: () => World): void => {
     })
   })
 
-  test('a PRAGMA on another connection is forgotten after 5 s', () => {
-    jest.useFakeTimers()
-    const pragmas = new LostPragmas()
-    pragmas.onPragma('ann')
-    const seen = [4_999, 2].map((ms) => {
-      jest.advanceTimersByTime(ms)
-      return pragmas.has('ann')
+  test('after that PRAGMA, no kind of write fires an action until an ON, also at a node that has not seen it', async () => {
+    subject = 'sends it alone'
+    await whole([...['lids', 'jars', 'racks'].map((table) => `DROP TABLE IF EXISTS ${table}`), ...SCHEMA], {
+      foreignKeys: false,
     })
-    jest.useRealTimers()
-    expect(seen).toEqual([true, false])
+    const schema = { op: 'query', database, statement: { sql: 'SELECT * FROM sqlite_schema' } } as const
+    const before = await world().result(schema)
+    const execute = (sql: string) => world().result({ op: 'execute', database, statement: { sql } }, asCaller())
+    await interact([], { foreignKeys: false, end: 'rollback' })
+    await restartNode()
+    for (const sql of ['DELETE FROM racks', REPLACE]) {
+      await expect(execute(sql)).rejects.toMatchObject(refusal('another connection'))
+      const statements = statementsOf(['INSERT INTO racks VALUES (1, 1)', sql])
+      const batch = world().result({ op: 'batch', database, statements }, asCaller())
+      await expect(batch).rejects.toMatchObject(refusal('another connection'))
+    }
+    await execute("UPDATE racks SET label = 'new'")
+    expect([await jars(), await world().result(schema)]).toEqual([2, before])
+    await interact([], { foreignKeys: true, end: 'rollback' })
+    await execute('DELETE FROM racks')
+    expect(await jars()).toBe(0)
   })
 }

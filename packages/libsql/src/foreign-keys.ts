@@ -1,0 +1,55 @@
+import { toDbClusterError } from '@dbcluster/protocol'
+import { untilRefusal } from './autocommit.js'
+import type { Connection } from './connection.js'
+import { hasFailed, type Outcome } from './executor.js'
+import { DONE } from './progress.js'
+import type { Step } from './steps.js'
+
+/*
+ * `PRAGMA foreign_keys=OFF` applies to one stream, but many clients close that stream and write on the next one. So the leader learns of
+ * an OFF that no write follows. It then refuses the credential's writes that would fire an action, until an ON or until the stream writes.
+ */
+
+/** Whether a step writes, or begins a transaction. */
+export const mayWrite = (step: Step): boolean =>
+  step.kind === 'begin' || step.kind === 'savepoint' || (step.kind === 'statement' && !step.statement.isRead)
+
+/** Fails if the leader cannot keep the PRAGMA. @param rest the steps of its request, from the PRAGMA on */
+export const switchKeysOff = async (connection: Connection, rest: readonly Step[]): Promise<Outcome> => {
+  if (!rest.some((step) => mayWrite(step) || (step.kind === 'foreignKeys' && step.on))) {
+    try {
+      await report(connection, false)
+      connection.session.isReported = true
+    } catch (thrown) {
+      const error = toDbClusterError(thrown)
+      if (/^(?:SQL_)?FORBIDDEN$/.test(error.code)) return { error }
+      // No write can fire an action there.
+      if (!/^DATABASE_(?:NOT_FOUND|READ_ONLY)$/.test(error.code)) throw thrown
+    }
+  }
+  connection.session.foreignKeys = false
+  return DONE
+}
+
+/**
+ * An ON after the stream's own OFF returns to the database's setting, and cannot fail: clients send it after a migration that has
+ * committed. Any other ON goes to a node, which refuses it if the database has foreign keys off.
+ */
+export const switchKeysOn = async (connection: Connection): Promise<Outcome> => {
+  if (connection.session.foreignKeys) {
+    const [outcome] = await untilRefusal(connection, [{ sql: 'PRAGMA foreign_keys=ON', args: [], isRead: true }])
+    if (outcome !== undefined && hasFailed(outcome)) return outcome
+  }
+  connection.session.foreignKeys = true
+  await withdrawPragma(connection)
+  return DONE
+}
+
+/** Ends the leader's refusals. If that fails, they go on, and their hint says how to end them. */
+export const withdrawPragma = async (connection: Connection): Promise<void> => {
+  connection.session.isReported = false
+  await report(connection, true).catch(() => undefined)
+}
+
+const report = ({ executor }: Connection, foreignKeys: boolean): Promise<unknown> =>
+  executor.interact({ transaction: undefined, immediate: false, foreignKeys, statements: [], end: 'rollback' })
