@@ -26,6 +26,17 @@ test('a key is made, listed and revoked, and its hash is never told', async () =
   expect(await world.result({ op: 'revokeKey', id: key.id })).toMatchObject({ key: { revoked: true } })
 })
 
+test('a node without a majority revokes a key for itself, and does not call that a success', async () => {
+  const world = worldOf()
+  const { key } = await world.result<{ key: KeyInfo }>(create())
+  const { coordinator, network } = world.components
+  Object.assign(coordinator, { roster: { members: [network.peerId, 'b', 'c'].map((peerId) => ({ peerId })) } })
+  await expect(world.result({ op: 'revokeKey', id: key.id })).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN' })
+  expect(coordinator.key(key.id)).toMatchObject({ revoked: true })
+  Object.assign(network, { connectedPeers: () => ['b'] })
+  expect(await world.result({ op: 'revokeKey', id: key.id })).toMatchObject({ key: { revoked: true } })
+})
+
 test('asking again for the same key, for want of an answer, gives the same one; a revoked one never comes back', async () => {
   const world = worldOf()
   const operation = create()

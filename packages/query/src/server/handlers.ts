@@ -59,6 +59,7 @@ import { listBehind, schemaDiff } from './compare-databases.js'
 import type { QueryNode } from './components.js'
 import { type Handled, handleData } from './handle-data.js'
 import { narrowRefusal } from './narrow-tokens.js'
+import { revokeKey } from './revoke-key.js'
 import { transactionOutcome } from './transaction-outcome.js'
 
 type Of<O extends OperationName> = Operation & { readonly op: O }
@@ -153,7 +154,7 @@ const changeSleep: Handler<'hibernate' | 'wake', unknown> = (node, context, { op
 const operate: Handler<'setReplication' | 'recover', unknown> = (node, context, operation) =>
   operateDatabase(node, existing(node, context, operation.database).name, operation)
 
-const keys: Handler<'createKey' | 'listKeys' | 'revokeKey', unknown> = (node, { principal }, operation) =>
+const keys: Handler<'createKey' | 'listKeys', unknown> = (node, { principal }, operation) =>
   manageKeys(node, principal, operation)
 
 /** One handler for each line of `OPERATIONS`. */
@@ -236,7 +237,7 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   createKey: timed<'createKey'>(keys),
   createToken: timed(createToken),
   listKeys: timed<'listKeys'>(keys),
-  revokeKey: timed<'revokeKey'>(keys),
+  revokeKey: timed<'revokeKey'>((node, { principal }, operation) => revokeKey(node, principal, operation)),
 
   // The network.
   networkStatus: timed(answerNetworkStatus),
