@@ -278,6 +278,9 @@ test('REINDEX gives the indexes of an earlier release the form that reads can re
 })
 
 test('an import lets rqlited compute its indexes on expressions again', async () => {
+  // The successor must be another cluster than the replaced one, whose writes the import stops.
+  const record = recordOf('app_users')
+  world.records.set(record.name, { ...record, decree: { ...record.decree, clusterId: 'f'.repeat(32) } })
   const { transfer } = await world.result<TransferStatus>({ op: 'import', database, replace: true })
   // The double of the coordinator keeps the replica, which has the first index and lacks the second.
   const sql = "CREATE TABLE t (j); CREATE INDEX as_text ON t (j ->> 'a'); CREATE INDEX other ON t (j ->> 'b');"
