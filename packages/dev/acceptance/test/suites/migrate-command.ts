@@ -57,7 +57,7 @@ export const describeMigrateCommand = (of: () => TestCluster): void =>
       const dryRun = await asOperator('--match', 'demo_tenant-?', '--dry-run')
       expect(dryRun).toMatchObject({
         code: 0,
-        stdout: expect.stringContaining('10_rebuild.sql: 7 statements, with foreign'),
+        stdout: expect.stringContaining('10_rebuild.sql: 8 statements, with foreign'),
       })
       expect(dryRun.stdout).not.toContain('DROP TABLE runs')
       for (const [args, message] of [
@@ -141,6 +141,13 @@ export const describeMigrateCommand = (of: () => TestCluster): void =>
       })
       const { code, stdout } = await overHttp(...ALL, '--accept-changed', '11_id.sql')
       expect([code, stdout.match(/recorded/g)?.length, stdout.match(/applied/g)?.length]).toEqual([0, 2, 4])
+    }, 120_000)
+
+    test('a key that only writes learns from all nodes whether a template is being copied', async () => {
+      await open('shop-template').then((db) => db.execute('CREATE TABLE mark (a)'))
+      const { code, stdout, stderr } = await overHttp('--match', 'shop-template')
+      expect([code, stdout]).toEqual([0, expect.stringContaining('1 migrated')])
+      expect(stderr).not.toContain('does not list its jobs')
     }, 120_000)
 
     test('a migration can repair a foreign key that SQLite cannot check, and a baseline skips nothing in an empty database', async () => {

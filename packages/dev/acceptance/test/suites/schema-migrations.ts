@@ -2,7 +2,7 @@ import { createClient, type Database, type Migration, prepareMigrations } from '
 import type { TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 
-/** Migrations that each add a row to `runs`, so that a second run shows. The last one rebuilds a table that has child rows. */
+/** Migrations that each add a row to `runs`, so that a second run shows. The last one rebuilds a table that has child rows and a trigger. */
 export const SHOP: readonly Migration[] = [
   {
     name: '1_shop',
@@ -28,6 +28,7 @@ export const SHOP: readonly Migration[] = [
       INSERT INTO new_users SELECT id, name FROM users;
       DROP TABLE users;
       ALTER TABLE new_users RENAME TO users;
+      CREATE TRIGGER ordered AFTER INSERT ON users BEGIN INSERT INTO orders (user) VALUES (new.id); END;
       INSERT INTO runs VALUES ('10_rebuild');
       PRAGMA foreign_key_check;
       PRAGMA foreign_keys=ON;
