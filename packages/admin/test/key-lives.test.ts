@@ -1,4 +1,4 @@
-import { randomBytes } from 'node:crypto'
+import { createHmac, randomBytes } from 'node:crypto'
 import { createApiKey, createAuthenticator } from '@dbcluster/auth'
 import { actorOf, MetadataTable } from '@dbcluster/metadata'
 import { type KeyInfo, LEVEL, LIMITS, type Principal, type TokenInfo } from '@dbcluster/protocol'
@@ -17,6 +17,7 @@ import {
 
 const ADMIN: Principal = { app: 'shop', scope: 'admin', subject: 'test' }
 const SECRET = randomBytes(32)
+const JWT_KEY = 'a secret of at least thirty-two bytes'
 const refusal = (reason: string) => ({ code: 'UNAUTHENTICATED', details: { reason } })
 
 /** The keys of one node, on a real table and a real authenticator. */
@@ -26,7 +27,12 @@ const nodeOf = (peerId = 'a', networkId = 'one') => {
   const nowMs = (): number => clock.nowMs
   const [key, record] = [(id: string) => table.key(id), (name: string) => table.database(name)]
   const lookups = { findKey: key, findDatabase: record, networkId: () => networkId }
-  const authenticator = createAuthenticator({ ...lookups, tokenSecrets: [SECRET], nowMs })
+  const authenticator = createAuthenticator({
+    ...lookups,
+    tokenSecrets: [SECRET],
+    jwt: [{ algorithm: 'HS256', key: JWT_KEY }],
+    nowMs,
+  })
   const coordinator = {
     key,
     record,
@@ -54,7 +60,7 @@ const nodeOf = (peerId = 'a', networkId = 'one') => {
     const context = { principal: await authenticator.authenticate(credential), request: { credential } }
     return createToken(node, context as RequestContext, { op: 'createToken', database: 'acme', ...over })
   }
-  const end = () => table.putTombstone('shop_acme')
+  const end = () => table.putTombstone('shop_acme', clock.nowMs)
   return { table, clock, node, manage, create, begin, end, token, accept: authenticator.authenticate }
 }
 
@@ -92,6 +98,42 @@ test.each([
     expect(await abandoned.accept(one)).toMatchObject({ databases: ['acme'] })
     await expect(present.accept(one)).rejects.toMatchObject(refusal('database_deleted'))
   }
+})
+
+test('a JWT opens the life that had its name when it was issued, or else the next one, and no other past', async () => {
+  const { begin, end, accept, clock, node, table } = nodeOf()
+  const issue = (over: object = {}): string => {
+    clock.nowMs += 1_000
+    const iat = clock.nowMs / 1_000
+    const claims = { app: 'shop', scope: 'admin', databases: ['acme'], iat, exp: iat + 60, ...over }
+    const input = [{ alg: 'HS256' }, claims]
+      .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
+      .join('.')
+    return `${input}.${createHmac('sha256', JWT_KEY).update(input).digest('base64url')}`
+  }
+  const pastOf = async (jwt: string) => {
+    const isOwn = ownPastOf(node, await accept(jwt), 'acme')
+    return [1, 2, 3, 4].filter((generation) => isOwn({ generation }))
+  }
+  const both = { databases: ['acme', 'other'] }
+  const [early, timeless, wide] = [issue(), issue({ iat: undefined }), issue(both)]
+  begin(1)
+  begin(2, 1)
+  const first = [early, timeless, issue()]
+  for (const jwt of first) expect(await pastOf(jwt)).toEqual([1, 2])
+  end()
+  const second = [issue(), issue(both)]
+  for (const jwt of second) expect(await pastOf(jwt)).toEqual([3, 4])
+  begin(3)
+  for (const jwt of first) await expect(accept(jwt)).rejects.toMatchObject(refusal('database_deleted'))
+  expect(await accept(wide)).toMatchObject({ databases: ['other'] })
+  for (const jwt of second) expect((await pastOf(jwt))[0]).toBe(3)
+  expect(await pastOf(issue({ databases: undefined, iat: undefined }))).toEqual([1, 2, 3, 4])
+
+  // A restore of another life's data ends this life without a deletion.
+  const decree = { ...recordOf('shop_acme').decree, generation: 4 }
+  table.putDecree({ name: 'shop_acme', decree, established: true, atMs: clock.nowMs })
+  await expect(accept(second[0])).rejects.toMatchObject(refusal('database_deleted'))
 })
 
 test('a node that knows only an earlier database of the name lets no key of the later one in', async () => {

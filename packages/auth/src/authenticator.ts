@@ -21,6 +21,7 @@ import {
 import { type JwtIssuer, readIssuer } from './jwt-issuer.js'
 import { JwtVerifier } from './jwt-verifier.js'
 import { expiryOfKey, principalOfKey } from './key-principal.js'
+import { withLivesAt } from './named-lives.js'
 import { operatorIssuer } from './operator-token.js'
 import { isScope } from './scope.js'
 import { unauthenticated } from './unauthenticated.js'
@@ -98,6 +99,10 @@ export const createAuthenticator = (init: AuthenticatorInit): Authenticator => {
     nowMs,
     machineMs: init.machineMs,
   })
+  const principalOfJwt = async (token: string): Promise<Principal> => {
+    const { principal, issuedAtMs } = await verifier.verify(token)
+    return withLivesAt(principal, issuedAtMs, lookup.findDatabase)
+  }
   return {
     configuredApp: (id) => keys.get(id)?.app,
     configuredKeys: () => [...keys.values()],
@@ -122,7 +127,7 @@ export const createAuthenticator = (init: AuthenticatorInit): Authenticator => {
       const key = credential.slice(colon + 1)
       // Told apart by the form alone; either way is refused for what it is not.
       const own = key.startsWith('dbc_') ? principalOfKey : isDatabaseToken(key) ? principalOfToken : undefined
-      const principal = own?.(lookup, key) ?? (await verifier.verify(key))
+      const principal = own?.(lookup, key) ?? (await principalOfJwt(key))
       // The server refuses a key that waits for a restore, after it has noted that its database is wanted.
       if (principal.life !== AWAITED_LIFE) checkLife(principal, lookup.findDatabase)
       if (colon >= 0) checkApp(principal, credential.slice(0, colon))

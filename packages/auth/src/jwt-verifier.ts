@@ -24,9 +24,15 @@ interface Signer {
   readonly key: KeyObject
 }
 
-interface Verified {
-  readonly signer: Signer
+/** What a verified token says. */
+export interface VerifiedJwt {
   readonly principal: Principal
+  /** From the claim `iat`. */
+  readonly issuedAtMs: number | undefined
+}
+
+interface Verified extends VerifiedJwt {
+  readonly signer: Signer
   readonly untilMs: number
 }
 
@@ -40,18 +46,23 @@ export class JwtVerifier {
   }
 
   /** @throws DbClusterError `UNAUTHENTICATED` */
-  async verify(token: string): Promise<Principal> {
+  async verify(token: string): Promise<VerifiedJwt> {
     const name = nameOf(token)
     const known = this.#verified.get(name)
-    if (known !== undefined && this.#config.nowMs() < known.untilMs && (await isCurrent(known.signer)))
-      return known.principal
+    if (known !== undefined && this.#config.nowMs() < known.untilMs && (await isCurrent(known.signer))) return known
     this.#verified.delete(name)
     const { claims, signer } = await this.#claims(token)
     const { operator } = signer.issuer
     const principal = Object.freeze({ ...principalOf(claims), ...(operator === undefined ? {} : { operator }) })
     const untilMs = (claims.exp ?? 0) * 1_000 + this.#config.clockToleranceMs - this.#skewMs(operator)
-    this.#verified.set(name, { signer, principal, untilMs })
-    return principal
+    const verified = {
+      signer,
+      principal,
+      untilMs,
+      issuedAtMs: claims.iat === undefined ? undefined : claims.iat * 1_000,
+    }
+    this.#verified.set(name, verified)
+    return verified
   }
 
   /** When a token that was just verified expires, or its key must be read again; 0 for any other token. */

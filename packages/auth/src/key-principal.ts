@@ -9,6 +9,7 @@ import {
 } from '@dbcluster/protocol'
 import { type ApiKeyRecord, parseApiKey, secretMatches } from './api-key.js'
 import { checkLifeId } from './check-life.js'
+import { withOwnPast } from './named-lives.js'
 import { mayCreateByDefault } from './scope.js'
 import { databaseDeleted, unauthenticated } from './unauthenticated.js'
 
@@ -68,7 +69,7 @@ const principalOf = (id: string, { grant, record }: Found, lookup: KeyLookup): P
   const databases = databasesOfKey(grant, record)
   if (record?.without !== undefined && databases?.length === 0) throw databaseDeleted()
   checkLifeId(grant, lookup.findDatabase)
-  return {
+  const principal = {
     app,
     scope,
     mayCreate,
@@ -77,4 +78,5 @@ const principalOf = (id: string, { grant, record }: Found, lookup: KeyLookup): P
     ...(life !== undefined && { life }),
     ...(since && { since }),
   }
+  return record?.grant === undefined ? withOwnPast(principal, lookup.findDatabase) : principal
 }

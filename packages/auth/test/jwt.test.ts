@@ -66,6 +66,7 @@ describe('a token', () => {
       scope: 'admin',
       subject: 'jwt',
       mayCreate: true,
+      since: { users: 1 },
       databases: ['users'],
     })
   })

@@ -129,7 +129,7 @@ export interface Options {
     readonly from?: string | undefined
     /** The labels of a new database: at most 16. They take the scope `admin`. */
     readonly labels?: Readonly<Record<string, string>> | undefined
-    /** Whose sign-up this is, such as the id of a user. The same name with another owner is a `CONFLICT`. The nodes store only a hash. At most 256 characters. */
+    /** Whose sign-up this is, such as the id of a user. Only a call with the same owner can repeat it. The nodes store only a hash. At most 256 characters. */
     readonly owner?: string | undefined
     /** Whether the new database is woken at once. With `false`, it sleeps until its first write, and can be read meanwhile. That is much cheaper. @default true */
     readonly wake?: boolean | undefined
@@ -597,9 +597,9 @@ export interface KeyInfo {
 /** The outcome of a sign-up. */
 export interface CreateResult {
   readonly database: string
-  /** False: an earlier call with the same arguments has made it, and this one has left it as it is. */
+  /** False: an earlier call with the same `owner` and arguments has made it, and this one has left it as it is. */
   readonly created: boolean
-  /** The key that was asked for. A repeat without `owner` gets none. */
+  /** The key that was asked for. */
   readonly key?: KeyInfo
 }
 

@@ -30,9 +30,9 @@ const { database: _, databases: __, mayCreate: ___, ...KEY_OPTIONS } = optionNam
 /** The outcome of a sign-up. */
 export interface CreatedDatabase {
   readonly database: Database
-  /** False: an earlier call with the same arguments has made it. Its rows, labels and settings are left as they are. */
+  /** False: an earlier call with the same `owner` and arguments has made it. Its rows, labels and settings are left as they are. */
   readonly created: boolean
-  /** The new key, if one was asked for. With `created: false`, only a call with `owner` gets one. */
+  /** The new key, if one was asked for. */
   readonly key?: CreatedKey & KeyInfo
 }
 
@@ -88,7 +88,9 @@ export const signUp = async (caller: Caller, name: string, options: CreateOption
       }
       if (!isInDoubt) throw thrown
       throw new DbClusterError('OUTCOME_UNKNOWN', `${name} may have been created: ${message}`, {
-        hint: 'repeat the call with the same arguments',
+        hint: options.owner
+          ? 'repeat the call with the same arguments'
+          : 'check whether the database exists. With an owner, a sign-up can be repeated',
         cause: last,
       })
     }

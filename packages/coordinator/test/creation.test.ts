@@ -1,4 +1,5 @@
 import { MetadataTable } from '@dbcluster/metadata'
+import { LEVEL } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
 import { decreeOf } from './support/decrees.js'
 import { EMBEDDED, EMPTY_MEMORY, INFO, isA, LocalCluster, LocalNode, rosterOf } from './support/local-cluster.js'
@@ -273,12 +274,31 @@ describe('a deletion', () => {
     for (const node of cluster.nodes.values()) {
       expect(node.core.table.database('app_users')?.deleted).toBe(true)
       expect(node.all('removeReplica')).toMatchObject([{ ended: 1 }])
+      // Nodes of the last release would refuse the field.
+      expect(node.core.table.database('app_users')).not.toHaveProperty('lifeEnd')
     }
     const second = cluster.ensure('NodeC', 'app_users', 'ask-2')
     expect(second).toMatchObject({ ok: true, record: { decree: { generation: 2 } } })
     const idOf = (result: unknown): unknown =>
       (result as { record: { decree: { clusterId: string } } }).record.decree.clusterId
     expect(idOf(second)).not.toBe(idOf(first))
+  })
+
+  test('is answered when the other nodes have its tombstone, with its time and its erasure', () => {
+    const cluster = LocalCluster.of(['NodeA', 'NodeB', 'NodeC'], {}, LEVEL)
+    cluster.ensure('NodeA', 'app_users')
+    cluster.hold = ({ to }) => to === 'NodeC'
+    const request = { kind: 'delete', name: 'app_users', erases: true } as const
+    cluster.node('NodeA').dispatch({ type: 'asked', askId: 'delete', request })
+    cluster.run()
+    expect(cluster.node('NodeA').core.table.database('app_users')?.deleted).toBe(true)
+    expect(cluster.node('NodeA').answers.get('delete')).toBeUndefined()
+    cluster.hold = () => false
+    cluster.pass(1_500)
+    expect(cluster.node('NodeA').answers.get('delete')).toMatchObject({ ok: true })
+    const ended = { lifeEnd: { generation: 1, atMs: expect.any(Number) }, erasure: { generation: 1 } }
+    expect(cluster.node('NodeC').core.table.database('app_users')).toMatchObject({ deleted: true, ...ended })
+    expect(cluster.ensure('NodeB', 'app_users', 'again')).toMatchObject({ record: { deleted: false, ...ended } })
   })
 
   test('of what is not there says so', () => {

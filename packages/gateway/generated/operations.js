@@ -73,13 +73,8 @@ const KeyInfo = {
 
 const CreateResult = {
   database: { type: "string" },
-  created: { type: "boolean", description: "False: an earlier call with the same arguments has made it, and this one has left it as it is." },
-  key: {
-    type: "object",
-    properties: KeyInfo,
-    required: ["id", "app", "scope", "databases", "may_create", "expires_at", "created_at", "created_by", "revoked"],
-    description: "The key that was asked for. A repeat without `owner` gets none.",
-  },
+  created: { type: "boolean", description: "False: an earlier call with the same `owner` and arguments has made it, and this one has left it as it is." },
+  key: { type: "object", properties: KeyInfo, required: ["id", "app", "scope", "databases", "may_create", "expires_at", "created_at", "created_by", "revoked"], description: "The key that was asked for." },
 }
 
 const ReplicaStatus = {
@@ -977,7 +972,7 @@ export const DECLARED = {
     },
   },
   open: {
-    summary: "Creates a database if it does not exist yet",
+    summary: "Creates a database if it does not exist yet, unless it was erased",
     input: {
       type: "object",
       properties: { database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." } },
@@ -987,7 +982,7 @@ export const DECLARED = {
   },
   create: {
     summary: "Creates a database atomically, with optional template, labels and settings",
-    description: "The request is safe to retry.",
+    description: "A retry needs the same `owner` or `call`.",
     input: {
       type: "object",
       properties: {
@@ -1017,7 +1012,7 @@ export const DECLARED = {
           additionalProperties: false,
           description: "They take the scope `admin`.",
         },
-        owner: { type: "string", minLength: 1, maxLength: 256, description: "Whose sign-up this is, such as the id of a user. The same name with another owner is a `CONFLICT`. The nodes store only a hash." },
+        owner: { type: "string", minLength: 1, maxLength: 256, description: "Whose sign-up this is, such as the id of a user. Only a call with the same owner can repeat it. The nodes store only a hash." },
         call: {
           type: "string",
           pattern: "^[0-9a-f]{32}$",
@@ -1041,7 +1036,7 @@ export const DECLARED = {
           },
           required: ["hash"],
           additionalProperties: false,
-          description: "An API key that ends with the database. A repeat without `owner` gets none.",
+          description: "An API key that ends with the database.",
         },
         wake: { type: "boolean", default: true, description: "Whether the new database is woken at once. With `false`, it sleeps until its first write, and can be read meanwhile. That is much cheaper." },
       },

@@ -1,17 +1,26 @@
-import { aboutCall, checkKeyQuota, createDatabaseKey, type KeyComponents } from '@dbcluster/admin'
+import {
+  aboutCall,
+  checkKeyQuota,
+  createDatabaseKey,
+  type KeyComponents,
+  type KeyListComponents,
+  keysNaming,
+} from '@dbcluster/admin'
 import {
   type AuditLog,
   type CreateOperation,
   type CreateResult,
   DbClusterError,
+  internalName,
   type KeyInfo,
   type Principal,
   toDbClusterError,
 } from '@dbcluster/protocol'
+import { hasLifeEnded } from '@dbcluster/protocol/internal'
 import type { RequestContext } from '@dbcluster/replica'
 
 /** What a node needs to create the API key for a sign-up. A sign-up is a `create` request, which makes a database and optionally a key for it. */
-export type SignUpKeyComponents = KeyComponents & { readonly audit: AuditLog }
+export type SignUpKeyComponents = KeyListComponents & { readonly audit: AuditLog }
 
 /** Checks that the requested key can be created, before the sign-up creates the database. @throws DbClusterError `INVALID_VALUE`, `QUOTA_EXCEEDED` */
 export const checkKey = (node: KeyComponents, { app }: Principal, key: NonNullable<CreateOperation['key']>): void => {
@@ -34,10 +43,9 @@ export const checkKey = (node: KeyComponents, { app }: Principal, key: NonNullab
 export const keyOfSignUp = async (
   node: SignUpKeyComponents,
   context: RequestContext,
-  { key: wanted, owner, database, created }: Pick<CreateOperation, 'key' | 'owner'> & Omit<CreateResult, 'key'>,
+  { key: wanted, database, created }: Pick<CreateOperation, 'key'> & Omit<CreateResult, 'key'>,
 ): Promise<KeyInfo | undefined> => {
-  // A key for an existing database requires `owner`. Otherwise a customer could get a key to someone else's database by choosing the same name.
-  if (wanted === undefined || (!created && owner === undefined)) return undefined
+  if (wanted === undefined) return undefined
   try {
     const key = await createDatabaseKey(node, context.principal, { scope: 'write', ...wanted, database })
     node.audit.record({ ...aboutCall(context), action: 'createKey', outcome: 'done', key: key.id })
@@ -47,7 +55,25 @@ export const keyOfSignUp = async (
     // Report the partial success as `OUTCOME_UNKNOWN`. Any other code would tell the client that nothing has changed, but the database now exists.
     const message = `${database} is created, but perhaps not its key: ${toDbClusterError(cause).message}`
     throw new DbClusterError('OUTCOME_UNKNOWN', message, {
-      hint: 'repeat the request, or make the key with POST /v1/keys',
+      hint: 'repeat the request with the same owner or call, or make the key with POST /v1/keys',
     })
   }
+}
+
+/** Takes a name out of the API keys that listed it before its last deletion, because a sign-up gives it to a new owner. The caller's key keeps it. */
+export const endEarlierKeys = async (
+  node: KeyListComponents,
+  { app, subject }: Principal,
+  database: string,
+): Promise<void> => {
+  const { coordinator } = node
+  const record = coordinator.record(internalName(app, database))
+  const ended = record?.established && hasLifeEnded(record) ? record.decree.generation : record?.lifeEnd?.generation
+  if (ended === undefined) return
+  const earlier = keysNaming(node, app, database).filter(({ id, recordId, outlasts }) => {
+    const since = coordinator.key(recordId)?.grant?.since ?? {}
+    const isForNext = Object.hasOwn(since, database) && Number(since[database]) > ended
+    return outlasts && !isForNext && subject !== `key:${id}`
+  })
+  await Promise.all(earlier.map(({ recordId: id }) => coordinator.ask({ kind: 'putKey', id, without: database })))
 }

@@ -23,7 +23,7 @@ import { fromPresent } from './install/sources/present.js'
 import type { Source } from './install/sources/source.js'
 import type { JobComponents } from './kinds.js'
 import { type JobRunner, STATUS_WAIT_MS } from './runner.js'
-import { checkKey, keyOfSignUp, type SignUpKeyComponents } from './sign-up-key.js'
+import { checkKey, endEarlierKeys, keyOfSignUp, type SignUpKeyComponents } from './sign-up-key.js'
 
 type Components = JobComponents & SignUpKeyComponents & { readonly jobs: JobRunner }
 
@@ -141,6 +141,7 @@ class SignUpRequest {
   async #runJob(source: Source): Promise<void> {
     const { principal, deadline } = this.#context
     await this.#install.check()
+    await endEarlierKeys(this.#node, principal, this.#operation.database)
     if (this.#runningJob() !== undefined) return this.#followJob(source)
     return this.#node.jobs.inTurn(holderOf(principal), deadline, () => this.#followJob(source))
   }
@@ -165,15 +166,17 @@ class SignUpRequest {
       status = await job.status(Math.min(STATUS_WAIT_MS, deadline.leftMs()))
     if (status.phase === 'done') return
     throw new DbClusterError('OUTCOME_UNKNOWN', `${database} was not complete when the request ended`, {
-      hint: 'the job goes on: repeat the request within a minute to wait for it',
+      hint: 'the job goes on: to wait for it, repeat the request within a minute, with the same owner or call',
     })
   }
 
-  /** Builds the response once the database exists. @throws DbClusterError `CONFLICT` if a request with other parameters created the database */
+  /** Builds the response once the database exists. @throws DbClusterError `CONFLICT` unless this call, or an equal one of the same owner, created it */
   async #resultOf({ decree }: DatabaseRecord): Promise<CreateResult> {
-    const { database } = this.#operation
+    const { database, owner } = this.#operation
     if (decree.signUp?.digest !== this.#mark.digest) throw nameTaken(database)
     const created = decree.signUp.call === this.#mark.call
+    // Without an owner, the sign-ups of two customers have the same hash.
+    if (!created && owner === undefined) throw nameTaken(database)
     const key = await keyOfSignUp(this.#node, this.#context, { ...this.#operation, database, created })
     return { database, created, ...(key && { key }) }
   }

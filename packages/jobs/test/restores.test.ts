@@ -118,18 +118,19 @@ describe('without a store for backups', () => {
   })
 })
 
-const storeWithBackupOf = async (database: string) => {
+const ABOUT = { generation: 1, cluster_id: 'c'.repeat(32), replication_factor: 3, foreign_keys: true, rqlite_major: 8 }
+
+const storeWithBackupOf = async (database: string, id = 'n') => {
   const store = new DirectoryStore(mkdtempSync(join(folder, 'store-')))
   const components = {
-    network: () => ({ id: 'n' }),
+    network: () => ({ id }),
     nowMs: Date.now,
     checkRoom: async () => undefined,
     checkCopy: async () => undefined,
   }
   const init = { store, directory: folder, intervalMs: 1, keepMs: 1 }
   const backups = new Backups(init, components as unknown as BackupsComponents)
-  const about = { generation: 1, cluster_id: 'c1', replication_factor: 3, foreign_keys: true, rqlite_major: 8 }
-  const copy = { file, takenAtMs: END_MS, about: { database, ...about } }
+  const copy = { file, takenAtMs: END_MS, about: { database, ...ABOUT } }
   await backups.catalog().save(copy, new AbortController().signal)
   return { store, backups }
 }
@@ -138,6 +139,7 @@ test('a database is replaced by its own past only with a time or a backup', asyn
   const { backups } = await storeWithBackupOf('app_users')
   const world = worldWith({ removed: [], records: [recordOf('app_users')], optional: { backups } })
   const { replicas, gates, coordinator } = world.components
+  Object.assign(coordinator, { roster: { networkId: 'n', members: [{ peerId: HERE }] } })
   const stopped = { clusterId: 'c'.repeat(32), run: 3, lastIndex: 7, lastTerm: 2, voters: [] }
   const { ask } = coordinator
   Object.assign(coordinator, {
@@ -155,6 +157,49 @@ test('a database is replaced by its own past only with a time or a backup', asyn
   let status = await world.result<TransferStatus>({ ...operation, atMs: END_MS })
   while (status.phase !== 'done') status = await world.result({ op: 'transfer', transfer: status.transfer })
   expect(status).toMatchObject({ rows: 2 })
+})
+
+describe('the past of an earlier database of a name', () => {
+  const later = (more: object) => {
+    const record = recordOf('app_users')
+    return { ...record, decree: { ...record.decree, ...more } }
+  }
+  const replacing = async ({ result }: World, more: object = {}): Promise<TransferStatus> => {
+    const operation = { op: 'restore', database: 'users', as: 'users', replace: true, atMs: END_MS, ...more } as const
+    let status = await result<TransferStatus>(operation)
+    while (status.phase !== 'done') status = await result({ op: 'transfer', transfer: status.transfer })
+    return status
+  }
+  const signUp = { digest: 'a'.repeat(32), call: 'a'.repeat(32) }
+
+  test.each([
+    ['a later generation', { generation: 2 }],
+    ['the same generation, after a set-back', {}],
+  ])('does not replace a database with %s', async (_, decree) => {
+    const { backups } = await storeWithBackupOf('app_users')
+    const record = later({ ...decree, signUp, clusterId: 'd'.repeat(32) })
+    const world = worldWith({ removed: [], records: [record], optional: { backups } })
+    Object.assign(world.components.coordinator, { roster: { networkId: 'n', members: [{ peerId: HERE }] } })
+    await expect(replacing(world)).rejects.toMatchObject({
+      code: 'CONFLICT',
+      message: expect.stringContaining('earlier'),
+    })
+    expect(world.records.get('app_users')).toBe(record)
+  })
+
+  test.each([
+    ['returns under another name only', {}, false],
+    ['is not confused with a replacement', { life_id: 'c'.repeat(32) }, true],
+  ])('in a lost network %s', async (_, life, isOwn) => {
+    const network = 'a'.repeat(32)
+    const { backups } = await storeWithBackupOf('app_users', network)
+    const about = { ...ABOUT, database: 'app_users', generation: 2, cluster_id: 'c2', ...life }
+    await backups.catalog().save({ file, takenAtMs: END_MS + 60_000, about }, new AbortController().signal)
+    const world = worldWith({ removed: [], optional: { backups } })
+    const outcome = await replacing(world, { network, replace: false }).catch(({ code }) => ({ code }))
+    expect(outcome).toMatchObject(isOwn ? { rows: 2 } : { code: 'CONFLICT' })
+    expect(await replacing(world, { network, as: 'other' })).toMatchObject({ rows: 2 })
+  })
 })
 
 test('the backup of another database is marked in lists, and neither previewed nor restored', async () => {

@@ -49,12 +49,41 @@ const startNode = (init: WorldInit = {}, parts: object = {}) => {
 test('a sign-up stores no job, is audited once, and its repeat may have another wake', async () => {
   const { result, vote, proposals, home, audited } = startNode()
   vote.resolve()
-  expect(await result({ op: 'create', database: 'acme', wake: false })).toMatchObject({ created: true })
-  expect(await result({ op: 'create', database: 'acme' })).toMatchObject({ created: false })
+  expect(await result({ op: 'create', database: 'acme', owner: 'a', wake: false })).toMatchObject({ created: true })
+  expect(await result({ op: 'create', database: 'acme', owner: 'a' })).toMatchObject({ created: false })
   expect(proposals).toMatchObject([{ wake: false, isChecked: true }])
   expect(audited).toMatchObject([{ action: 'createDatabase', outcome: 'done' }])
   expect(await result({ op: 'jobs' })).toMatchObject({ jobs: [{ kind: 'create', state: 'done' }] })
   expect(readdirSync(home, { recursive: true })).toEqual(['seeds'])
+})
+
+test('without an owner, only the same call repeats a sign-up', async () => {
+  const { result, ask, vote, proposed } = startNode()
+  const signUp = { op: 'create', database: 'acme' } as const
+  const call = { ...signUp, call: 'a'.repeat(32) }
+  const first = result(call)
+  await proposed(1)
+  const concurrent = ask(signUp)
+  vote.resolve()
+  expect([await first, await result(call)]).toMatchObject([{ created: true }, { created: true }])
+  for (const other of [await concurrent, await ask(signUp)])
+    expect(other).toMatchObject({ error: { code: 'CONFLICT' } })
+})
+
+test('only a sign-up brings an erased name back, and a request creates a deleted one', async () => {
+  const deleted = (name: string) => ({ ...recordOf(name), deleted: true })
+  const erased = { ...deleted('app_acme'), erasure: { generation: 1, pending: [] } }
+  const { result, ask, vote, proposals } = startNode({ records: [erased, deleted('app_other')] })
+  vote.resolve()
+  const database = 'acme'
+  const late = [
+    await ask({ op: 'open', database }),
+    await ask({ op: 'query', database, statement: { sql: 'SELECT 1' } }),
+  ]
+  const error = { code: 'DATABASE_NOT_FOUND', hint: expect.stringContaining('erased') }
+  expect([late, proposals]).toMatchObject([[{ error }, { error }], []])
+  expect(await result({ op: 'create', database })).toMatchObject({ created: true })
+  expect(await result({ op: 'open', database: 'other' })).toMatchObject({ created: true })
 })
 
 test('the node of the template learns that the new database is to sleep', async () => {

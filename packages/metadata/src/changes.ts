@@ -1,9 +1,10 @@
 import type { DatabaseRecord, Decree, NodeInfo, NodeRecord, Placement, ReplicaState } from '@dbcluster/protocol'
+import { hasLifeEnded } from '@dbcluster/protocol/internal'
 import { peerOfActor } from './actor.js'
 import { compareCanonical } from './canonical.js'
 import { EMPTY_CLOCK, incrementClock } from './clock.js'
 import { compareCores, comparePlacements, coreOf, type DatabaseCore } from './database-core.js'
-import { withFirstSettings } from './settings.js'
+import { inheritedOrigin, withFirstSettings } from './settings.js'
 import { stamp } from './stamped.js'
 
 /** What was decided about a name. */
@@ -14,6 +15,8 @@ export interface DecreeChange {
   readonly established: boolean
   /** @default false */
   readonly deleted?: boolean
+  /** The time to record if the decree ends a life, from level 7 on. @internal */
+  readonly atMs?: number | undefined
 }
 
 /** Membership as Raft has it, and of which cluster. */
@@ -42,12 +45,23 @@ export const withDecree = (record: DatabaseRecord | undefined, actor: string, ch
   const sameCluster = record.decree.clusterId === decree.clusterId
   const placement = sameCluster && record.placement !== undefined ? { placement: record.placement } : {}
   const changed = withCore(record, actor, { decree, established, deleted, ...placement })
-  return changed === record ? record : withFirstSettings(changed)
+  if (changed === record) return record
+  const endsLife = established && decree.origin === undefined && inheritedOrigin(record) !== undefined
+  const isLater = decree.generation > record.decree.generation
+  return withFirstSettings(withLifeEnd(changed, record, endsLife && isLater ? change.atMs : undefined))
 }
 
-/** Ends the current generation. The decree stays, as the tombstone that every node honours. */
-export const withTombstone = (record: DatabaseRecord, actor: string): DatabaseRecord =>
-  withCore(record, actor, { ...coreOf(record), deleted: true })
+const withLifeEnd = (changed: DatabaseRecord, { decree }: DatabaseRecord, atMs: number | undefined): DatabaseRecord =>
+  atMs === undefined ? changed : { ...changed, lifeEnd: { generation: decree.generation, atMs } }
+
+/**
+ * Ends the current generation. The decree stays, as the tombstone that every node honours.
+ * @param atMs the time to record if that ends a life, from level 7 on
+ */
+export const withTombstone = (record: DatabaseRecord, actor: string, atMs?: number): DatabaseRecord => {
+  const changed = withCore(record, actor, { ...coreOf(record), deleted: true })
+  return withLifeEnd(changed, record, changed !== record && hasLifeEnded(changed) ? atMs : undefined)
+}
 
 /**
  * Copies membership from Raft. Nothing changes when the record is of another cluster, not established, deleted, or

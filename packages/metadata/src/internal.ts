@@ -2,4 +2,11 @@
 
 export { type Damage, damageOf, toldState } from './damage.js'
 export { originalOf, stampOf, templateIn, templateOf } from './schema-stamp.js'
-export { type BranchPoint, branchPointsOf, stemsFromEarlier, type Template, templatesOf } from './sources.js'
+export {
+  type BranchPoint,
+  branchPointsOf,
+  stemsFromEarlier,
+  type Template,
+  templateGenerationOf,
+  templatesOf,
+} from './sources.js'

@@ -11,6 +11,7 @@ import { joinClocks } from './clock.js'
 import { compareCores, type DatabaseCore } from './database-core.js'
 import { joinErasures } from './erasure.js'
 import { compareGrants, joinWithout, roundOf } from './key-changes.js'
+import { joinLifeEnds } from './life-end.js'
 import { joinStamps } from './schema-stamp.js'
 import { joinSettings } from './settings.js'
 import { compareStamped } from './stamped.js'
@@ -78,6 +79,7 @@ const joinDatabases = (first: DatabaseRecord, second: DatabaseRecord): RecordJoi
   )
   const settings = tally.joined(first.settings, second.settings, joinSettings)
   const erasure = tally.joined(first.erasure, second.erasure, joinErasures)
+  const lifeEnd = tally.joined(first.lifeEnd, second.lifeEnd, joinLifeEnds)
   const schema = tally.joined(first.schema, second.schema, joinStamps)
   const sync = tally.joined(first.sync, second.sync, joinSyncClaims)
   const replicas = tally.replicas(first.replicas, second.replicas)
@@ -91,6 +93,7 @@ const joinDatabases = (first: DatabaseRecord, second: DatabaseRecord): RecordJoi
     ...(placement === undefined ? {} : { placement }),
     ...(settings === undefined ? {} : { settings }),
     ...(erasure === undefined ? {} : { erasure }),
+    ...(lifeEnd === undefined ? {} : { lifeEnd }),
     ...(schema === undefined ? {} : { schema }),
     ...(sync === undefined ? {} : { sync }),
     replicas,

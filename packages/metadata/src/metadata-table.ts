@@ -164,8 +164,8 @@ export class MetadataTable {
   }
 
   /** {@link withTombstone}; nothing for an unknown name. */
-  putTombstone(name: string): DatabaseRecord | undefined {
-    return this.#change(name, (record) => withTombstone(record, this.actor))
+  putTombstone(name: string, atMs?: number): DatabaseRecord | undefined {
+    return this.#change(name, (record) => withTombstone(record, this.actor, atMs))
   }
 
   /** {@link withPlacement}; nothing for an unknown name. */

@@ -1,7 +1,8 @@
 /*
  * The databases that a record refers to. A name can pass to another customer, so each reference also has a generation, which shows the life.
  */
-import { type DatabaseRecord, type Decree, lifeOf } from '@dbcluster/protocol'
+import type { DatabaseRecord, Decree } from '@dbcluster/protocol'
+import { isOfLife } from '@dbcluster/protocol/internal'
 import { COPY_OF } from './erasure.js'
 import { templateOf } from './schema-stamp.js'
 import { settingValuesOf } from './settings.js'
@@ -30,12 +31,11 @@ export const branchPointsOf = (record: DatabaseRecord | undefined): readonly Bra
 /** Whether `copy` is known to stem from an earlier database of the name that `present` has now. */
 export const stemsFromEarlier = (copy: DatabaseRecord, present: DatabaseRecord): boolean => {
   const name = present.name.slice(present.name.indexOf('_') + 1)
-  return branchPointsOf(copy).some(({ database, generation }) => database === name && generation < lifeOf(present))
+  return branchPointsOf(copy).some((point) => point.database === name && !isOfLife(present, point))
 }
 
 /**
- * The template of a database, then the template of that one, and so on. A template that was deleted and built again still counts.
- * A later sign-up under its name does not, because that belongs to another customer.
+ * The template of a database, then the template of that one, and so on. A later database of a template's name does not count.
  * @param find finds a living database of the same app
  */
 export const templatesOf = (
@@ -47,9 +47,18 @@ export const templatesOf = (
     const database = templateOf(at)
     if (database === undefined || templates.some((one) => one.database === database)) break
     const found = find(database)
-    const isLater: boolean = found !== undefined && lifeOf(found) > (at.decree.templateGeneration ?? lifeOf(found))
-    at = found && isLater && templateOf(found) !== undefined ? undefined : found
+    // Without a generation, the template is the first life whose end the nodes have recorded.
+    const generation: number | undefined = templateGenerationOf(at) ?? found?.lifeEnd?.generation
+    at = found && (generation === undefined || isOfLife(found, { generation })) ? found : undefined
     templates.push({ database, record: at })
   }
   return templates
+}
+
+/** A generation that the template of a database had. A copy that has lost its label has its source as its template. */
+export const templateGenerationOf = (record: DatabaseRecord): number | undefined => {
+  const template = templateOf(record)
+  return (
+    record.decree.templateGeneration ?? branchPointsOf(record).find(({ database }) => database === template)?.generation
+  )
 }

@@ -70,6 +70,11 @@ const erasure = fc.option(
   { nil: undefined, freq: 2 },
 )
 
+const lifeEnd = fc.option(
+  fc.record({ generation: fc.integer({ min: 1, max: 2 }), atMs: fc.integer({ min: 1, max: 2 }) }),
+  { nil: undefined, freq: 2 },
+)
+
 const schema = fc.option(
   fc.record({
     generation: fc.integer({ min: 1, max: 2 }),
@@ -96,7 +101,7 @@ const sync = fc.option(
 
 /** Records as nodes write them: a placement only where the cluster is established. */
 export const validDatabase = (name = 'app_db'): fc.Arbitrary<DatabaseRecord> =>
-  fc.record({ decided, replicas, erasure, schema, sync, clock }).map((part) => ({
+  fc.record({ decided, replicas, erasure, lifeEnd, schema, sync, clock }).map((part) => ({
     kind: 'database',
     name,
     decree: decreeOf(part.decided.cluster),
@@ -104,6 +109,7 @@ export const validDatabase = (name = 'app_db'): fc.Arbitrary<DatabaseRecord> =>
     deleted: part.decided.deleted,
     ...(part.decided.established && part.decided.placement !== undefined ? { placement: part.decided.placement } : {}),
     ...(part.erasure && { erasure: { ...part.erasure } }),
+    ...(part.lifeEnd && { lifeEnd: { ...part.lifeEnd } }),
     ...(part.schema && { schema: { ...part.schema } }),
     ...(part.sync && { sync: { ...part.sync } }),
     replicas: part.replicas,

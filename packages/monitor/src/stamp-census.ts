@@ -1,4 +1,4 @@
-import { originalOf, stampOf, templateOf, templatesOf } from '@dbcluster/metadata/internal'
+import { originalOf, stampOf, templateGenerationOf, templateOf, templatesOf } from '@dbcluster/metadata/internal'
 import { type DatabaseRecord, lifeOf } from '@dbcluster/protocol'
 import { lacksMigration } from '@dbcluster/protocol/internal'
 
@@ -22,8 +22,8 @@ export class StampCensus {
     if (before?.names.size === 0) this.#groups.delete(before.key)
     const stamp = stampOf(record)
     if (record.deleted || !record.established || stamp === undefined) return void this.#groupOf.delete(name)
-    const template = `${prefixOf(record)}${templateOf(record) ?? ''} ${record.decree.templateGeneration}`
-    const key = `${template} ${stamp} ${lifeOf(record)} ${isCopy(record)}`
+    const template = `${prefixOf(record)}${templateOf(record) ?? ''} ${templateGenerationOf(record)}`
+    const key = `${template} ${stamp} ${lifeOf(record)} ${record.lifeEnd?.generation} ${isCopy(record)}`
     const group = this.#groups.get(key) ?? { key, stamp, sample: record, names: new Set() }
     group.names.add(name)
     this.#groups.set(key, group)

@@ -3,6 +3,7 @@
 export type { ValueFormat } from './encoding/json-rows.js'
 export { endOfString } from './encoding/parse-json.js'
 export {
+  LIFE_END_LEVEL,
   OLDEST_LEVEL,
   UPGRADE_ADVICE,
 } from './levels.js'
@@ -35,7 +36,7 @@ export {
   type SleepQuestions,
 } from './peers/sleeper-requests.js'
 export { BRANCH_POINTS_MAX } from './records/copy-sources.js'
-export { lifeIdOf } from './records/database-life.js'
+export { hasLifeEnded, isOfLife, type LifeMark, lifeIdOf, presentLifeOf } from './records/database-life.js'
 export { EMPTY_HASH, lacksMigration, readStamp, type StampRecord } from './records/schema-stamp.js'
 export { SYNC_FRAME_BYTES, SYNC_PAGE_BYTES, SYNC_PART_PAGES, type SyncClaim, type SyncMark } from './records/sync.js'
 export type { RawRequest } from './requests/client-protocol.js'

@@ -219,6 +219,20 @@ describe('a node without a replica', () => {
     await expect(result(WRITE, { timeoutMs: 300 })).rejects.toMatchObject({ code: 'DATABASE_NOT_FOUND' })
   })
 
+  test.each([
+    ['deleted', { deleted: true }],
+    ['taken by another database', { decree: { ...recordOf('app_users', nodes).decree, generation: 2 } }],
+  ])('a request whose database is %s gets no further attempt', async (_, change) => {
+    let attempts = 0
+    const answer = () => {
+      records.set('app_users', { ...recordOf('app_users', nodes), ...change })
+      return ++attempts === 1 ? refused('NOT_REPLICA') : answered({}, 'nodeA')
+    }
+    const { result, records } = world({ answer }, nodes)
+    await expect(result(WRITE)).rejects.toMatchObject({ code: 'DATABASE_NOT_FOUND' })
+    expect(attempts).toBe(1)
+  })
+
   test('the end of a transaction does not create its deleted database again', async () => {
     const { result, records } = world({}, nodes)
     records.set('app_users', { ...recordOf('app_users', nodes), deleted: true })

@@ -104,7 +104,7 @@ const fullTools = (): readonly Tool[] => [
   defineTool('promote', {
     fields: ['database', 'as'],
     advice: 'The call waits until it is done. database is the branch. Nothing is merged, so call compare first.',
-    run: promote,
+    run: job,
   }),
   defineTool('restore', {
     fields: ['database', 'as', 'at', 'before', 'replace'],
@@ -139,19 +139,6 @@ const write = async (call: Call, operation: OperationOf<'transaction'>): Promise
 const job = async (call: Call, operation: OperationOf<JobKind>): Promise<Outcome> => {
   const { phase, reached, tables, rows, original_changed, notes } = await call.job(operation)
   return { data: { phase, reached, tables, rows, original_changed, notes } }
-}
-
-/** The nodes only warn of a name that has passed to another database, and the agent would see that after the promotion. */
-const promote = async (call: Call, operation: OperationOf<'promote'>): Promise<Outcome> => {
-  const { database, as } = operation
-  const diff = await call.ask<'diff'>({ op: 'diff', database, from: as }).catch((error: unknown) => {
-    // Only a lasting failure lets it go on, because a promotion may be the repair of a damaged target.
-    if (toDbClusterError(error).retryable) throw error
-  })
-  if (diff?.original_deleted !== true) return job(call, operation)
-  throw new DbClusterError('CONFLICT', `${database} stems from an earlier, deleted database named ${as}`, {
-    hint: `the present ${as} may belong to another customer. If it does not, a person can run \`dbcluster db promote ${database} ${as}\``,
-  })
 }
 
 const originalOf = async (call: Call, database: string): Promise<string> => {

@@ -1,5 +1,12 @@
 import type { EnsuredDatabase } from '@dbcluster/coordinator'
-import { DbClusterError, internalName, type JobInfo, splitInternalName, toDbClusterError } from '@dbcluster/protocol'
+import {
+  type DatabaseRecord,
+  DbClusterError,
+  internalName,
+  type JobInfo,
+  splitInternalName,
+  toDbClusterError,
+} from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
 import type { AuditTrail } from '../audit-trail.js'
 import type { AdminComponents } from '../components.js'
@@ -9,7 +16,7 @@ import type { CreationQueue } from './creation-queue.js'
 
 type QuotaComponents = Pick<AdminComponents, 'admission' | 'coordinator'>
 
-/** Returns a database. Creates a missing one, if the credential allows that. @throws DbClusterError `DATABASE_NOT_FOUND`, `QUOTA_EXCEEDED` */
+/** Returns a database. Creates a missing one, if the credential allows that and it was not erased. @throws DbClusterError `DATABASE_NOT_FOUND`, `QUOTA_EXCEEDED` */
 export const ensureDatabase = async (
   node: QuotaComponents & JobListComponents & { readonly trail: AuditTrail; readonly creations: CreationQueue },
   context: RequestContext,
@@ -20,6 +27,7 @@ export const ensureDatabase = async (
   const record = coordinator.database(name)
   if (record !== undefined) return { record, created: false }
   checkMayCreate(context, database)
+  checkNotErased(coordinator.record(name), database)
   try {
     const ensuring = node.creations.run(context, database, () => {
       if (coordinator.database(name) === undefined)
@@ -33,6 +41,18 @@ export const ensureDatabase = async (
     trail.creation(context, toDbClusterError(error).code)
     throw error
   }
+}
+
+/** A late request of an erased customer would store new rows under the name, and block its next sign-up. */
+const checkNotErased = (record: DatabaseRecord | undefined, database: string): void => {
+  if (record?.erasure === undefined) return
+  // A creation that has not succeeded is no later life.
+  const last = record.established ? record.decree.generation : (record.lifeEnd?.generation ?? 0)
+  if (record.erasure.generation < last) return
+  throw notFound(
+    database,
+    'it was erased. To use the name again: client.databases.create, POST /v1/database/create or `dbcluster db create`',
+  )
 }
 
 /** Checks that the credential may create databases. @throws DbClusterError `DATABASE_NOT_FOUND` if it may not */

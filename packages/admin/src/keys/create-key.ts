@@ -14,7 +14,7 @@ import {
   type Operation,
   type Principal,
 } from '@dbcluster/protocol'
-import { lifeIdOf } from '@dbcluster/protocol/internal'
+import { lifeIdOf, presentLifeOf } from '@dbcluster/protocol/internal'
 import type { AdminComponents } from '../components.js'
 import { notFound } from '../find-database.js'
 
@@ -106,7 +106,7 @@ const rightsByName = (node: KeyComponents, principal: Principal, wanted: WantedK
       hint: 'leave it out',
     })
   const since = (databases ?? [])
-    .map((database) => [database, firstUndeleted(node.coordinator.record(internalName(app, database)))] as const)
+    .map((database) => [database, presentLifeOf(node.coordinator.record(internalName(app, database)))] as const)
     .filter(([, generation]) => generation > 1)
   return { mayCreate, ...(databases && { databases }), ...(since.length > 0 && { since: Object.fromEntries(since) }) }
 }
@@ -130,9 +130,6 @@ export const lifeInKey = (record: DatabaseRecord): Pick<KeyGrant, 'life' | 'life
   const lifeId = lifeIdOf(record)
   return { life: lifeOf(record), ...(lifeId && { lifeId }) }
 }
-
-const firstUndeleted = (record: DatabaseRecord | undefined): number =>
-  record === undefined ? 1 : record.deleted ? record.decree.generation + 1 : lifeOf(record)
 
 /** Picks the record that a new key may overwrite: this node's oldest invalid key. Picks none until the app has `endedKeysKept` invalid keys. */
 const freeRecord = (

@@ -67,6 +67,7 @@ export interface CallerRequests {
    * @param about.bytes the size of the file
    * @param about.ifEmpty replace a database only after `sealSeed`, but then even if it is protected
    * @param about.isFenced replace a database only after `sealSeed`, which is due when all new replicas have the file
+   * @param about.beginsLife the life of a replaced database ends, with its settings and credentials
    * @param about.replacesUpTo the last generation that may be replaced, or 0 for none. A later one gives `CONFLICT`. Default: any
    * @param about.foreignKeys default: the configuration of this node
    * @param about.settings the initial settings of the database
@@ -79,6 +80,7 @@ export interface CallerRequests {
       readonly seed: string
       readonly bytes: number
       readonly replacesUpTo?: number
+      readonly beginsLife?: boolean
       readonly isFenced?: boolean
       readonly wake?: boolean | undefined
       readonly isChecked?: boolean | undefined
@@ -116,8 +118,11 @@ export interface CallerRequests {
    *   inherits its settings. Default: the current generation
    * @param about.life delete only the database that began with this generation (see `lifeOf`), even if this node learns of a
    *   newer one meanwhile
+   * @param about.erases the tombstone has the order to erase the name, so no request creates it again in between
    */
-  delete(about: Named & { readonly generation?: number; readonly life?: number | undefined }): {
+  delete(
+    about: Named & { readonly generation?: number; readonly life?: number | undefined; readonly erases?: boolean },
+  ): {
     readonly record: DatabaseRecord
   }
   /**

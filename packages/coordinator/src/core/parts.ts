@@ -3,6 +3,7 @@ import { Creations } from './database/creation/creations.js'
 import { Deletions } from './database/creation/deletion.js'
 import { Endings } from './database/creation/endings.js'
 import { FirstWakes } from './database/creation/first-wakes.js'
+import { Tombstones } from './database/creation/tombstones.js'
 import { Expiries } from './database/expiries.js'
 import { Operating } from './database/operating.js'
 import { Settings } from './database/settings.js'
@@ -39,8 +40,9 @@ export const createParts = (context: CoreContext, memory: Memory) => {
   const leases = new Leases(context)
   const firstWakes = new FirstWakes(context)
   const creations = new Creations(context, { health, leases, firstWakes })
-  const deletions = new Deletions(context)
-  const endings = new Endings(context, deletions)
+  const tombstones = new Tombstones(context)
+  const deletions = new Deletions(context, tombstones)
+  const endings = new Endings(context, deletions, tombstones)
   const operating = new Operating(context)
   const settings = new Settings(context, { endings, creations })
   const expiries = new Expiries(context, { settings, endings })
@@ -80,6 +82,7 @@ export const createParts = (context: CoreContext, memory: Memory) => {
     firstWakes,
     endings,
     deletions,
+    tombstones,
     replicas,
     places,
     leases,

@@ -234,9 +234,11 @@ test("after another customer has taken a deleted name, nobody takes the earlier 
   const { stdout, stderr } = await runCommand(place, ['db', 'promote', branch.name, 'acme', '--json'], 'acme\n')
   expect(stdout).toContain('The original was deleted, and another database has its name now')
   expect(stdout).not.toContain('originalChanged')
-  expect(stderr).toContain('--force')
-  const { notes } = await client.backups.restore('acme', { at: backup?.taken_at, replace: true })
-  expect(notes).toContainEqual(expect.stringContaining('of an earlier, deleted database'))
+  expect(stderr).toContain('an earlier database named acme')
+  const refusal = { code: 'CONFLICT', message: expect.stringContaining('an earlier database named acme') }
+  await expect((await client.database(branch.name)).promote('acme', { force: true })).rejects.toMatchObject(refusal)
+  await expect(client.backups.restore('acme', { at: backup?.taken_at, replace: true })).rejects.toMatchObject(refusal)
+  expect(await rowsAt(cluster, 0, 'acme')).toEqual([1, 2, 3, 4])
 })
 
 test('in the mode full, an agent branches, promotes, writes, and undoes the write', async () => {

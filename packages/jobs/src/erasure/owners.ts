@@ -1,6 +1,7 @@
 import { COPY_OF, settingValuesOf, sourcesOf } from '@dbcluster/metadata'
 import { originalOf } from '@dbcluster/metadata/internal'
-import { type DatabaseRecord, type Decree, LIMITS, lifeOf } from '@dbcluster/protocol'
+import { type DatabaseRecord, type Decree, LIMITS } from '@dbcluster/protocol'
+import { isOfLife } from '@dbcluster/protocol/internal'
 
 /*
  * An erasure covers all that a name has ever held. So a copy goes with a database only if all of that has come from this database.
@@ -20,7 +21,7 @@ export const goesWith = (recordOf: RecordOf, copy: DatabaseRecord, database: str
   const ancestors = ancestorsOf(copy)
   const at = ancestors.findIndex((one) => one.database === database && !one.partly)
   const [owner, record] = [ancestors[at], recordOf(database)]
-  if (owner === undefined || record === undefined || owner.generation < lifeOf(record)) return false
+  if (owner === undefined || record === undefined || !isOfLife(record, owner)) return false
   return ancestors.slice(at + 1).every((between) => isStillCopy(between, recordOf(between.database)))
 }
 
@@ -49,7 +50,7 @@ const ancestorsByName = (record: DatabaseRecord, original: string): readonly Anc
 
 const isStillCopy = ({ generation }: Ancestor, record: DatabaseRecord | undefined): boolean => {
   if (record === undefined || originalOf(record) === undefined) return false
-  if (generation >= lifeOf(record)) return true
+  if (isOfLife(record, { generation })) return true
   // That life has ended with its labels. If it was independent and is not erased, the present life has no owner.
   return generation > (record.erasure?.generation ?? 0) && ancestorsOf(record).some(({ partly }) => !partly)
 }

@@ -9,12 +9,11 @@ import {
   type Decree,
   internalName,
   LIMITS,
-  lifeOf,
   type OperationResults,
   parsePosition,
   type SchemaDiff,
 } from '@dbcluster/protocol'
-import { BRANCH_POINTS_MAX } from '@dbcluster/protocol/internal'
+import { BRANCH_POINTS_MAX, isOfLife } from '@dbcluster/protocol/internal'
 import type { RequestContext } from '@dbcluster/replica'
 import { isKnownEmpty, runOwn, TARGET_WAITS_MS, type TargetComponents } from './empty-target.js'
 import type { InstallRequest } from './plan.js'
@@ -35,7 +34,7 @@ export const nextBranchPoints = async (
   const own = generation === 0 ? undefined : { generation, dataVersion: await dataVersionOf(file) }
   const from = source === undefined ? undefined : coordinator.record(internalName(app, source))
   const replaced = coordinator.database(internalName(app, target))
-  const ofLife = from !== undefined && generation >= lifeOf(from) ? branchPointsOf(from) : []
+  const ofLife = from !== undefined && isOfLife(from, { generation }) ? branchPointsOf(from) : []
   // An earlier generation of the source may have left its originals in other states.
   const line = generation === from?.decree.generation ? [...ofLife] : ofLife.map(withoutVersion)
   // A copy that returns to the name of its original becomes that original.
@@ -43,6 +42,8 @@ export const nextBranchPoints = async (
   if (end >= 0) line.length = end
   if (source !== undefined && source !== target && own && (kind === 'branch' || replaced === undefined))
     line.push({ database: source, ...own })
+  else if (kind === 'restore' && source !== undefined && source !== target && own)
+    line.push({ database: source, generation })
   // A replaced database keeps its labels, which name its originals.
   const all = [...branchPointsOf(replaced).map(withoutVersion), ...line]
   const last = all.filter((one) => one === all.findLast(({ database }) => database === one.database))

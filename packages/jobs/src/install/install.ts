@@ -153,6 +153,7 @@ export class Install {
       ...(Object.keys(first).length > 0 && { settings: first }),
       ...(this.#request.signUp && { signUp: this.#request.signUp }),
       ...(fetched.isChecked && { isChecked: true }),
+      ...(fetched.beginsLife && { beginsLife: true }),
       ...(this.#request.wake === false && settings.hibernation_timeout !== 0 && { wake: false }),
     }
     signal.throwIfAborted()

@@ -42,6 +42,8 @@ export interface InstallRequest {
 export interface SourceFacts {
   readonly settings?: SettingValues | undefined
   readonly foreignKeys?: boolean | undefined
+  /** The data is of another life of the target's name, so the credentials of the target end. */
+  readonly beginsLife?: true
   /** The total size of the SQLite pages that are in use. */
   readonly usedBytes?: number
 }
@@ -186,7 +188,9 @@ const firstSettings = (situation: Situation): SettingValues => {
   const kept = (target && settingValuesOf(target)) ?? {}
   const isInherited = ([key]: [string, SettingValue]): boolean => kept[key] === undefined && inherits(situation, key)
   const { expires_at, ...settings } = Object.fromEntries(Object.entries(source.settings ?? {}).filter(isInherited))
-  Object.assign(settings, request.settings)
+  // A new life does not get the settings from the record of the replaced database.
+  const { expires_at: _, ...lasting } = source.beginsLife ? kept : ({} as SettingValues)
+  Object.assign(settings, lasting, request.settings)
   if (request.kind === 'branch' && request.source !== undefined) settings[BRANCH_OF] = request.source
   if (ifRestored(situation) && !isItself(situation) && request.source !== undefined)
     settings[RESTORED_FROM] = request.source

@@ -1,5 +1,5 @@
 import type { AdminComponents, Stamps } from '@dbcluster/admin'
-import { stampOf, templateIn, templateOf, templatesOf } from '@dbcluster/metadata/internal'
+import { stampOf, templateGenerationOf, templateIn, templateOf, templatesOf } from '@dbcluster/metadata/internal'
 import {
   type DatabaseRecord,
   type Decree,
@@ -10,6 +10,7 @@ import {
   type SettingValues,
   type TransferStatus,
 } from '@dbcluster/protocol'
+import { isOfLife } from '@dbcluster/protocol/internal'
 import type { InstallRequest } from './plan.js'
 
 /** What {@link seedSchema} needs from the node. */
@@ -44,7 +45,7 @@ export const seedSchema = (
   if (kind === 'create') return { decreed: withLife(generation), report: {} }
   const present = (name: string): DatabaseRecord | undefined => coordinator.database(internalName(app, name))
   const from = source === undefined ? undefined : coordinator.record(internalName(app, source))
-  const isEarlier = from !== undefined && generation > 0 && generation < lifeOf(from)
+  const isEarlier = from !== undefined && generation > 0 && !isOfLife(from, { generation })
   const relative = [present(target), isEarlier ? undefined : from].find(
     (record) => record !== undefined && (templateOf(record) ?? target) !== target,
   )
@@ -59,7 +60,7 @@ export const seedSchema = (
     return stamp && wanted && stamp !== wanted ? reportOn(stamps.judge(stamp, wanted).state, shown) : {}
   })
   return {
-    decreed: { template, ...withLife(relative?.decree.templateGeneration) },
+    decreed: { template, ...withLife(relative && templateGenerationOf(relative)) },
     report: reports.find(({ is_behind }) => is_behind) ?? reports[0] ?? {},
   }
 }

@@ -219,7 +219,7 @@ const order = async (node: EraseComponents, { app, database, name, life }: Subje
   // Start with the API keys that stay valid after a deletion: revoke their access. Otherwise their requests could recreate the database.
   await takeOut(keys.filter(({ outlasts }) => outlasts))
   const known = coordinator.record(name)
-  const deletion = { kind: 'delete', name, ...(life !== undefined && { life }) } as const
+  const deletion = { kind: 'delete', name, erases: true, ...(life !== undefined && { life }) } as const
   const { generation } = (known?.deleted === true ? known : (await coordinator.ask(deletion)).record).decree
   const pending = (coordinator.roster?.members ?? []).map(({ peerId }) => peerId)
   await coordinator.ask({ kind: 'putErasure', name, generation, pending })

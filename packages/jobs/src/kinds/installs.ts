@@ -7,6 +7,7 @@ import { unlessOriginalChanged } from '../install/branch-point.js'
 import { isKnownEmpty } from '../install/empty-target.js'
 import { readFirstSettings } from '../install/first-settings.js'
 import { Install, type InstallComponents } from '../install/install.js'
+import { withinLife } from '../install/other-life.js'
 import { fromPast, type PastComponents } from '../install/sources/past.js'
 import { fromPresent, type PresentComponents } from '../install/sources/present.js'
 import type { Source } from '../install/sources/source.js'
@@ -82,7 +83,10 @@ export const branch = async (
   const request = { kind: 'branch', source: database, target, replace: false, expiresAtMs, settings, wake } as const
   const install = new Install(node, context, request)
   await install.check()
-  if (!isPast) return fromPresent(node, context, { database }, (source) => install.start(source, start))
+  if (!isPast)
+    return fromPresent(node, context, { database }, (source) =>
+      install.start(withinLife(node, context, operation, source), start),
+    )
   const present = node.coordinator.database(internalName(context.principal.app, database))
   // A branch of a past state inherits the source's current settings, such as its size limit.
   const withPresentSettings =
@@ -100,9 +104,10 @@ export const promote = async (
   checkOtherName({ database, as }, `${database} cannot take its own place`)
   const install = new Install(node, context, { kind: 'promote', source: database, target: as, replace: true, force })
   await install.check()
-  return fromPresent(node, context, { database }, (source) =>
-    install.start(unlessOriginalChanged(node, context, { source, branch: database, original: as, force }), start),
-  )
+  return fromPresent(node, context, { database }, (source) => {
+    const checked = unlessOriginalChanged(node, context, { source, branch: database, original: as, force })
+    return install.start(withinLife(node, context, { database, as }, checked), start)
+  })
 }
 
 const checkOtherName = ({ database, as }: Record<'database' | 'as', string>, message: string): void => {

@@ -10,7 +10,7 @@ import type { TransferStatus } from './results/transfer.js'
 
 /** The operations on a database as a whole. */
 export interface DatabaseOperations {
-  /** Creates a database if it does not exist yet. */
+  /** Creates a database if it does not exist yet, unless it was erased. */
   open: {
     traits: {
       scope: 'read'
@@ -25,7 +25,7 @@ export interface DatabaseOperations {
     output: { readonly created: boolean; readonly clusterId: string }
   }
 
-  /** Creates a database atomically, with optional template, labels and settings. The request is safe to retry. */
+  /** Creates a database atomically, with optional template, labels and settings. A retry needs the same `owner` or `call`. */
   create: {
     traits: {
       scope: 'write'
@@ -40,7 +40,7 @@ export interface DatabaseOperations {
       SignUp & {
         /** The same in all retries of one call. A retry of the request that made the database then has `created: true`. @option none */
         call?: RandomId
-        /** An API key that ends with the database. A repeat without `owner` gets none. @option none */
+        /** An API key that ends with the database. @option none */
         key?: FirstKey
         wake?: Wake
       }
@@ -173,7 +173,7 @@ export interface SignUp {
   /** They take the scope `admin`. @option none */
   readonly settings?: Omit<SettingsChange, 'labels'>
   /**
-   * Whose sign-up this is, such as the id of a user. The same name with another owner is a `CONFLICT`. The nodes store only a hash.
+   * Whose sign-up this is, such as the id of a user. Only a call with the same owner can repeat it. The nodes store only a hash.
    * @minLength 1 @maxLength LIMITS.ownerChars
    */
   readonly owner?: string
@@ -190,9 +190,9 @@ interface FirstKey {
 /** The outcome of a sign-up. */
 export interface CreateResult {
   readonly database: string
-  /** False: an earlier call with the same arguments has made it, and this one has left it as it is. */
+  /** False: an earlier call with the same `owner` and arguments has made it, and this one has left it as it is. */
   readonly created: boolean
-  /** The key that was asked for. A repeat without `owner` gets none. */
+  /** The key that was asked for. */
   readonly key?: KeyInfo
 }
 

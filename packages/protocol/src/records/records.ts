@@ -5,7 +5,7 @@ import { BallotSchema, PeerIdSchema } from './ballot.js'
 import { type VectorClock, VectorClockSchema } from './clock-schema.js'
 import { AncestorSchema, BRANCH_POINTS_MAX, BranchPointSchema } from './copy-sources.js'
 import { InternalNameSchema } from './internal-name-schema.js'
-import { KeyRecordSchema } from './key-record.js'
+import { KeyRecordSchema, TimestampSchema } from './key-record.js'
 import { RepairProgressSchema, ReplicaMoveSchema } from './placement-records.js'
 import { replicaFindings } from './replica-findings.js'
 import { StampRecordSchema, StampSchema } from './schema-stamp.js'
@@ -245,6 +245,8 @@ export const DatabaseRecordSchema = Type.Object(
         closed,
       ),
     ),
+    /** Level 7. The last generation with which a life has ended, and the time. It shows which life a JWT is for. */
+    lifeEnd: Type.Optional(Type.Object({ generation: Type.Integer({ minimum: 1 }), atMs: TimestampSchema }, closed)),
     /** Absent until the schema differs from that of the decree. */
     schema: Type.Optional(StampRecordSchema),
     /** Absent until an embedded replica first syncs. */

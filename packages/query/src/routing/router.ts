@@ -8,6 +8,7 @@ import {
   needsLeader,
   toDbClusterError,
 } from '@dbcluster/protocol'
+import { hasLifeEnded, isOfLife } from '@dbcluster/protocol/internal'
 import {
   type DatabaseComponents,
   forward,
@@ -72,7 +73,7 @@ export class Router implements Routing {
     let patience: Patience | undefined
     for (let attempt = 1; ; attempt += 1) {
       deadline.check()
-      // The placement may have changed, or another database may have taken the name. The present one serves the request.
+      // The placement may have changed, or the database may have been replaced. The present one serves the request.
       const record = this.#components.coordinator.database(name) ?? first.record
       this.#checkLife(first)
       const route = record === first.record ? first : { ...first, record }
@@ -202,9 +203,12 @@ export class Router implements Routing {
     return wakeOrRead(route, (signal) => this.#wake(route, signal), read)
   }
 
-  /** Checks that the credential's database still exists. While the request waited, another owner may have taken the name. */
-  #checkLife({ principal }: Route): void {
+  /** Checks that the request's database still exists. While the request waited, another owner may have taken the name. */
+  #checkLife({ principal, record: first }: Route): void {
+    const record = this.#components.coordinator.record(first.name)
     if (principal.life !== undefined) checkLife(principal, (name) => this.#components.coordinator.record(name))
+    if (record === undefined || record === first) return
+    if (hasLifeEnded(record) || !isOfLife(record, first.decree)) throw deletedMeanwhile(first.name)
   }
 
   #reaches(peerId: string): boolean {
@@ -273,6 +277,7 @@ export class Router implements Routing {
     }
     // An error with `fate` is the leader's final answer about a transaction, so it is not retried.
     const isRetryable = error.details?.fate === undefined && mayRetry(error, changesNothing(route))
+    if (isRetryable) this.#checkLife(route)
     const gone = isRetryable ? noMajority() : undefined
     // A replica has had no leader for long, and this attempt showed that no majority is back. More attempts would only delay the error.
     const isKnownGone = coordinator.ownReplica(name).leaderless || error.details?.missing_nodes !== undefined
@@ -285,7 +290,7 @@ export class Router implements Routing {
     const pauseMs = pauseAfterMs(attempt)
     if (patience.allowsRetry(coordinator.database(name) ?? record) && deadline.leftMs() > pauseMs)
       return pauseBeforeRetry(deadline, pauseMs, replica?.hosted.leadership)
-    // Check for a deletion only after the last attempt, because an import may be about to reuse the name.
+    // An import has deleted the empty database, and has not replaced it in time.
     if (coordinator.record(name)?.deleted === true) throw deletedMeanwhile(name)
     throw gone ?? unavailable(name, error, patience.failingMs)
   }

@@ -1,4 +1,4 @@
-import { DbClusterError, type Scope } from '@dbcluster/protocol'
+import type { Scope } from '@dbcluster/protocol'
 import { type Command, Option } from 'commander'
 import { withDatabase } from '../../connection/database-connection.js'
 import type { JsonOptions, ProcessInit } from '../../connection/key-connection.js'
@@ -14,7 +14,7 @@ interface CreateOptions extends JsonOptions {
 }
 
 const HELP = `
-The database appears with all its rows, labels and settings, or not at all. The same command can be repeated.
+The database appears with all its rows, labels and settings, or not at all. With --owner, the same command can be repeated.
 \`dbcluster db set --help\` lists the settings.
 
 Example:
@@ -27,7 +27,7 @@ export const addCreateCommand = (db: Command, init: ProcessInit): void => {
     .argument('<name>', 'name of the new database, such as acme')
     .argument('[settings...]', 'KEY=VALUE, as for db set')
     .option('--from <template>', 'the database of the same app whose rows it begins with')
-    .option('--owner <id>', 'whose database it is; the same name with another owner is refused')
+    .option('--owner <id>', 'whose database it is; only the same owner can repeat the command')
     .addOption(
       new Option('--key-scope <scope>', 'also make an API key of this scope, which ends with the database').choices([
         'read',
@@ -56,13 +56,7 @@ export const addCreateCommand = (db: Command, init: ProcessInit): void => {
           const outcome = result.created ? `${name} is created` : `${name} was created before, and is left as it is`
           const text = result.key ? `${outcome}\nIts key, which is shown only now: ${result.key.key}` : outcome
           process.stdout.write(`${json ? resultJson({ database: name, ...result }, 2) : text}\n`)
-          if (key !== undefined && result.key === undefined) throw noKey(name)
         })
       },
     )
 }
-
-const noKey = (name: string): DbClusterError =>
-  new DbClusterError('CONFLICT', `no key was made: without --owner, ${name} may be another customer's database`, {
-    hint: 'if it is yours, make the key with `dbcluster keys create`',
-  })

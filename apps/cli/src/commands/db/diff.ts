@@ -33,7 +33,7 @@ export const addDiffCommand = (db: Command, init: ProcessInit): void => {
 const ORIGINAL_CHANGED =
   'The original has changed since the branch was made. A promotion needs --force, and discards those writes.'
 const ORIGINAL_DELETED =
-  'The original was deleted, and another database has its name now. A promotion replaces the data of that other database.'
+  'The original was deleted, and another database has its name now. The branch cannot be promoted to it.'
 
 /** Formats the schema changes, and warns if the original has changed or was deleted. */
 export const describeDiff = (diff: SchemaDiff): string => {

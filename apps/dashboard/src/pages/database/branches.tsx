@@ -121,10 +121,20 @@ export const BranchFacts = ({
   readonly settings: Settings
 }): JSX.Element => {
   const source = settings.labels[SOURCE_LABEL]
+  // The filter leaves out the branches of an earlier database of that name.
+  const { value: isOfPresent } = useResource(
+    async (session, signal) => {
+      if (source === undefined) return true
+      const request = { labels: { [SOURCE_LABEL]: source }, match: [of.database] }
+      return (await session.client(of.app).databases.page(request, { signal })).total > 0
+    },
+    [of, source],
+  )
   return (
     <>
       {/* Users can set the label to any text. */}
-      {source !== undefined && /^[a-z\d][a-z\d_-]*$/.test(source) && (
+      {isOfPresent === false && <span class="dim">Branch of an earlier, deleted {source}</span>}
+      {isOfPresent && source !== undefined && /^[a-z\d][a-z\d_-]*$/.test(source) && (
         <>
           <span class="dim">
             Branch of <a href={databaseHref({ app: of.app, database: source }, 'branches')}>{source}</a>

@@ -75,12 +75,7 @@ export const CreateDialog = ({ onClose }: { readonly onClose: () => void }): JSX
     const ref = read()
     const settings = maxSize.trim() === '' ? undefined : { max_size: maxSize.trim() }
     const options = { from: template.trim() || undefined, labels: firstLabels(labels), settings }
-    // A plain database needs no sign-up, so it can be created during an upgrade too.
-    const { created } =
-      isAsleep || Object.values(options).some(Boolean)
-        ? await session.client(ref.app).databases.create(ref.database, { ...options, wake: !isAsleep })
-        : await session.call<'open'>({ op: 'open', database: ref.database }, { app: ref.app })
-    if (!created) throw new Error(`There is a database ${ref.database} already. Choose another name.`)
+    await session.client(ref.app).databases.create(ref.database, { ...options, wake: !isAsleep })
     toast(`${ref.database} is created`)
     location.assign(databaseHref(ref))
   }

@@ -311,6 +311,7 @@ describe('the end of a database', () => {
       else await eventually('the log is deleted', () => inLogs().length === 0)
       await expect(client.sync()).rejects.toThrow(/404/)
 
+      if (end === 'erase') await admin.databases.create(database)
       await own(database, 'NEXT-OWNER')
       await expect(client.sync()).rejects.toThrow(FOREIGN)
       await using next = open(database)

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { chanceFrom } from '../support/chance.js'
 import { Machines } from '../support/features/machines.js'
 import { FeaturesModel } from '../support/features/model.js'
+import { JWT_SECRET } from '../support/features/owners.js'
 
 const SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
 const STEPS = 60 * REPEAT
@@ -23,6 +24,7 @@ beforeAll(async () => {
   await machines?.prepare(3)
   cluster = await startTestCluster({
     sets: [`backup.directory=${store}`, 'http.listen=127.0.0.1:0', 'http.processes=1'],
+    jwtSecret: JWT_SECRET,
     launcher: (index) => [
       ...(machines?.launcher(index) ?? []),
       ...(index === 2 ? ['env', 'DBCLUSTER_DATABASE__FOREIGN_KEYS=false'] : []),
@@ -41,9 +43,10 @@ test(
   async () => {
     const model = new FeaturesModel(cluster, chanceFrom(SEED), machines)
     try {
-      for (let step = 1; step <= (model.unproven.size > 0 ? STEPS_MAX : STEPS); step += 1) await model.step(step)
+      const unproven = () => [...model.unproven, ...model.owners.unproven]
+      for (let step = 1; step <= (unproven().length > 0 ? STEPS_MAX : STEPS); step += 1) await model.step(step)
       await model.finish()
-      expect([...model.unproven]).toEqual([])
+      expect(unproven()).toEqual([])
     } catch (error) {
       process.stderr.write(`The steps of DBCLUSTER_TEST_SEED=${SEED}:\n${model.log.join('\n')}\n`)
       throw error

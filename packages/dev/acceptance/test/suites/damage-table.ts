@@ -103,7 +103,7 @@ export const playDamage = async (nodes: Nodes, one: DamageCase, turn: number): P
 
 /** Makes the database of a case. @returns the nodes whose replicas are to be damaged */
 export const prepare = async (cluster: TestCluster, database: string, one: DamageCase): Promise<readonly number[]> => {
-  await retried(database, () => cluster.ask(0, { op: 'create', database, from: TEMPLATE, wake: false }))
+  await retried(database, () => cluster.ask(0, { op: 'create', database, owner: 'test', from: TEMPLATE, wake: false }))
   if (one.file === 'way back')
     await run(cluster, database, 'UPDATE accounts SET id = id').then(() => sleep(cluster, database))
   const insert = `INSERT INTO accounts SELECT 201, '{"balance":"${BALANCE}"}' WHERE (SELECT count(*) FROM accounts) = 200`
@@ -144,7 +144,13 @@ const usesOf = (
     // A read of an awake replica is not verified.
     async () => isAwake || expectSound(database),
     async () => {
-      await cluster.ask(node, { op: 'create', database: `${database}-branch`, from: database, wake: false })
+      await cluster.ask(node, {
+        op: 'create',
+        database: `${database}-branch`,
+        owner: 'test',
+        from: database,
+        wake: false,
+      })
       await expectSound(`${database}-branch`)
     },
     async () => {

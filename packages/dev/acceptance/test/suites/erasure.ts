@@ -274,6 +274,8 @@ export const describeErasure = (of: () => TestCluster, store: string): void =>
       })
 
       test('leaves the next owner of the name alone', async () => {
+        await expect(admin.database('gone')).rejects.toMatchObject({ code: 'DATABASE_NOT_FOUND' })
+        await admin.databases.create('gone')
         await make('gone', 'NEXT-OWNER')
         await admin.databases.delete('gone')
         await admin.backups.restore('gone')

@@ -114,7 +114,7 @@ export const describeSignUps = (of: () => TestCluster): void =>
           database: 'anonymous',
           expires_at: '2100-01-01T00:00:00.000Z',
         })
-        expect(await withKey('anonymous')).toEqual({ database: expect.anything(), created: false })
+        await expect(withKey('anonymous')).rejects.toMatchObject({ code: 'CONFLICT' })
         await withKey('owned', 'user-1')
         await expect(withKey('owned', 'user-2')).rejects.toMatchObject({ code: 'CONFLICT' })
         const { created, key } = await withKey('owned', 'user-1')

@@ -21,7 +21,6 @@ import {
   type HistoryPosition,
   type HistoryRecord,
   internalName,
-  lifeOf,
   type Moment,
   type Operation,
   parsePosition,
@@ -30,15 +29,19 @@ import {
   toDbClusterError,
 } from '@dbcluster/protocol'
 import { forward, type RequestContext } from '@dbcluster/replica'
+import type { TargetComponents } from '../empty-target.js'
+import { lifeOfBackup, withinLife } from '../other-life.js'
 import { fetchRemoved, noBackup, requireSound } from './quarantine.js'
 import type { Source } from './source.js'
 
 /** What a node needs to find and rebuild a past state of a database. */
-export type PastComponents = StoreComponents & RestorableComponents & RebuildComponents & Pick<AdminComponents, 'nowMs'>
+export type PastComponents = StoreComponents &
+  TargetComponents &
+  RestorableComponents &
+  RebuildComponents &
+  Pick<AdminComponents, 'nowMs'>
 
 const UNCHANGED = 'this was the present state, so no write is undone: give a time or a position to go further back'
-const OF_EARLIER =
-  'this state is of an earlier, deleted database of that name, and has replaced the data of another one. A restore can bring that back'
 
 type PastOperation = Extract<Operation, { op: 'restore' | 'branch' }>
 type Begin = (source: Source, network: string | undefined) => Promise<TransferStatus>
@@ -90,22 +93,17 @@ const startFrom = async (
   const { quarantine, taken_at } = plan.copy.info
   if (quarantine === undefined || quarantine.peer_id === node.network.peerId) {
     if (quarantine !== undefined) await requireSound(node, name, plan.copy.info)
-    const notes = operation.as === operation.database ? notesOnReplacing(node, name, plan) : []
-    return begin(fetchPast(node, name, { ...plan, notes: [...plan.notes, ...notes] }), plan.copy.stored?.network)
+    const { stored: backup, info } = plan.copy
+    const past = backup ? await lifeOfBackup(node, context, { ...operation, backup }) : { generation: info.generation }
+    const notes = operation.as === operation.database && plan.isPresent ? [UNCHANGED] : []
+    const source = fetchPast(node, name, { ...plan, notes: [...plan.notes, ...notes] })
+    return begin(withinLife(node, context, { ...operation, past }, source), backup?.network)
   }
   // Send the chosen copy's timestamp, so that the other node picks the same copy. That node makes a new plan from its own quarantine only.
   // If our plan has warnings (`notes`), add 1 ms. The other node would omit the warnings if the time matched the copy exactly.
   const exact = { ...operation, atMs: Date.parse(taken_at) + (plan.notes.length > 0 ? 1 : 0) }
   return (await forward(node.network, quarantine.peer_id, context, { readOnly: false, operation: exact }))
     .result as TransferStatus
-}
-
-/** What to tell a caller who restores a database under its own name. */
-const notesOnReplacing = ({ coordinator }: PastComponents, name: string, { copy, isPresent }: Past): string[] => {
-  if (isPresent) return [UNCHANGED]
-  const living = coordinator.database(name)
-  const isOwn = copy.stored === undefined || copy.stored.network === coordinator.roster?.networkId
-  return isOwn && living !== undefined && copy.info.generation < lifeOf(living) ? [OF_EARLIER] : []
 }
 
 /** Describes the state that a restore would produce. @throws DbClusterError the same errors as {@link fromPast} */

@@ -2,7 +2,7 @@ import type { JobContext, Stage } from '../../work.js'
 import type { SourceFacts } from '../plan.js'
 
 /** Describes the SQLite file that a `Source` has written. */
-export interface Fetched extends Pick<SourceFacts, 'settings' | 'foreignKeys'> {
+export interface Fetched extends Pick<SourceFacts, 'settings' | 'foreignKeys' | 'beginsLife'> {
   /** Fields for the result of the job. */
   readonly report: Omit<Stage, 'phase'>
   /** Of a past state: its generation, or 0 if it is from another network. */

@@ -47,7 +47,7 @@ export const decide = (context: CoreContext, creation: CreationState): Decision 
   const { rqliteMajor } = context.config
   const fresh = { generation: slot.generation, ballot, clusterId: context.freshId(), ...wanted, rqliteMajor, replicas }
   const before = context.table.database(creation.name)
-  const origin = inheritedOrigin(before)
+  const origin = seeding?.request.beginsLife ? undefined : inheritedOrigin(before)
   const originId = before && origin && lifeIdOf(before)
   const replaces = slot.after
   const ifEmpty = replaces !== undefined && seeding?.request.ifEmpty

@@ -7,7 +7,7 @@ import type { Health } from '../../network/health.js'
 import { chooseReplicas, decide, isQueuedByAnother, wouldSpreadBetter } from './creation-decision.js'
 import { appliesToAll, beingSeeded, cancelled, gaveUp, tooFewNodes, undecided } from './creation-errors.js'
 import { type Caller, type CreationState, takesAny } from './creation-state.js'
-import { failedReplica, hasGathered, nextGeneration, nodesWithoutPlace, otherSeeder } from './generations.js'
+import { failedReplica, hasGathered, nextGeneration, nodesWithoutPlace, otherSeeder, timeOfEnd } from './generations.js'
 import { Round } from './round.js'
 import { tooLateToSeed } from './seeding.js'
 
@@ -198,7 +198,7 @@ export class Creation implements CreationState {
     const deleted = isVoid(decree)
     const established = phase === 'establishing' && !deleted
     const name = established ? this.name : slot.recordName
-    this.#context.share(table.putDecree({ name, decree, established, deleted }))
+    this.#context.share(table.putDecree({ name, decree, established, deleted, atMs: timeOfEnd(this.#context) }))
     this.#isPublished ||= phase === 'reserving'
     this.round.phase = phase === 'establishing' ? 'waiting' : 'gathering'
     this.#waitUntil(nowMs + config.gatherMs)

@@ -1,6 +1,8 @@
 import { DbClusterError, type NodeMessageOf } from '@dbcluster/protocol'
 import type { CallerResult } from '../../caller-requests.js'
-import { Part } from '../../context.js'
+import { type CoreContext, Part } from '../../context.js'
+import { timeOfEnd } from './generations.js'
+import type { Tombstones } from './tombstones.js'
 
 /** The deletion of one generation of a database. */
 interface Deletion {
@@ -10,21 +12,37 @@ interface Deletion {
   readonly askIds: string[]
   /** The acceptors that have stored the deletion, each with the epoch of its last confirmation. */
   readonly votes: Map<string, number>
+  /** Whether a caller also erases the name. */
+  erases: boolean
   againMs: number
 }
 
 /** Carries out deletions. It publishes the tombstone only after a majority of the acceptors has stored the deletion. */
 export class Deletions extends Part {
   readonly #open = new Map<string, Deletion>()
+  readonly #tombstones: Pick<Tombstones, 'spread'>
   #nextCheckMs = 0
 
+  constructor(context: CoreContext, tombstones: Pick<Tombstones, 'spread'>) {
+    super(context)
+    this.#tombstones = tombstones
+  }
+
   /** Ends a generation, whatever its settings are. */
-  begin(name: string, generation: number, askIds: readonly string[] = []): void {
+  begin(
+    name: string,
+    generation: number,
+    callers: readonly { askId: string; erases?: boolean | undefined }[] = [],
+  ): void {
+    const [askIds, erases] = [callers.map(({ askId }) => askId), callers.some((caller) => caller.erases)]
     const known = this.#open.get(name)
-    if (known?.generation === generation) return void known.askIds.push(...askIds)
+    if (known?.generation === generation) {
+      known.erases ||= erases
+      return void known.askIds.push(...askIds)
+    }
     if (known !== undefined) this.#advance(name, known)
     const untilMs = this.context.nowMs + this.context.config.creationTimeoutMs
-    this.#open.set(name, { generation, untilMs, askIds: [...askIds], votes: new Map(), againMs: 0 })
+    this.#open.set(name, { generation, untilMs, askIds, erases, votes: new Map(), againMs: 0 })
     this.context.isDue(0)
   }
 
@@ -34,7 +52,11 @@ export class Deletions extends Part {
    */
   makeWay(name: string, generation: number, askIds: readonly string[] = []): void {
     this.context.share(this.context.table.keepSettings(name))
-    this.begin(name, generation, askIds)
+    this.begin(
+      name,
+      generation,
+      askIds.map((askId) => ({ askId })),
+    )
   }
 
   /** Deletes a database that has the final seal, because it can never be written again. The node that sealed it for an import may have died. */
@@ -84,8 +106,11 @@ export class Deletions extends Part {
     const { generation } = open
     const { epoch = 0 } = roster ?? {}
     const votes = [...open.votes.values()].filter((of) => of === epoch).length
-    if (this.context.isMajority(votes, epoch) && !this.#isOver(name, generation))
-      this.context.share(table.putTombstone(name))
+    if (this.context.isMajority(votes, epoch) && !this.#isOver(name, generation)) {
+      const tombstone = table.putTombstone(name, timeOfEnd(this.context))
+      const pending = this.context.members.map(({ peerId }) => peerId)
+      this.context.share((open.erases ? table.putErasure(name, { generation, pending }) : undefined) ?? tombstone)
+    }
     const record = table.database(name)
     if (record === undefined) return
     if (this.#isOver(name, generation)) return this.#end(name, open, { ok: true, record })
@@ -103,6 +128,7 @@ export class Deletions extends Part {
 
   #end(name: string, { askIds }: Deletion, result: CallerResult<'delete'>): void {
     this.#open.delete(name)
+    if (result.ok) return this.#tombstones.spread(result.record, askIds)
     for (const askId of askIds) this.context.emit({ type: 'answer', askId, result })
   }
 }

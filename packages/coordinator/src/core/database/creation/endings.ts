@@ -6,6 +6,7 @@ import { memoryOf } from '../../network/consensus/acceptor-memory.js'
 import type { EndState } from '../../network/consensus/end-state.js'
 import { type Deletions, mayBeDeleted } from './deletion.js'
 import { EndRound } from './end-round.js'
+import type { Tombstones } from './tombstones.js'
 
 /**
  * An open decision on whether to delete a generation. If it has no callers and `expires` is false, this node only completes a
@@ -13,7 +14,7 @@ import { EndRound } from './end-round.js'
  */
 interface Ending {
   readonly generation: number
-  callers: { readonly askId: string; readonly untilMs: number; readonly life: number | undefined }[]
+  callers: ({ readonly askId: string; readonly untilMs: number } & Pick<CallerRequest<'delete'>, 'life' | 'erases'>)[]
   expires: boolean
   /** Whether this node has proposed the deletion, and no majority has voted to keep the database since. */
   isProposed: boolean
@@ -27,13 +28,19 @@ interface Ending {
 export class Endings extends Part {
   readonly #open = new Map<string, Ending>()
   readonly #deletions: Pick<Deletions, 'begin' | 'makeWay' | 'isOpen'>
+  readonly #tombstones: Pick<Tombstones, 'spread'>
 
-  constructor(context: CoreContext, deletions: Pick<Deletions, 'begin' | 'makeWay' | 'isOpen'>) {
+  constructor(
+    context: CoreContext,
+    deletions: Pick<Deletions, 'begin' | 'makeWay' | 'isOpen'>,
+    tombstones: Pick<Tombstones, 'spread'>,
+  ) {
     super(context)
     this.#deletions = deletions
+    this.#tombstones = tombstones
   }
 
-  ask(askId: string, { name, generation: sealed, life }: CallerRequest<'delete'>): void {
+  ask(askId: string, { name, generation: sealed, life, erases = false }: CallerRequest<'delete'>): void {
     const { context } = this
     const record = context.usable(name)
     const isOther = record !== undefined && lifeOf(record) !== (life ?? lifeOf(record))
@@ -42,7 +49,7 @@ export class Endings extends Part {
     const { generation } = record.decree
     if (sealed !== undefined) return this.#deletions.makeWay(name, generation, [askId])
     const untilMs = context.nowMs + context.config.creationTimeoutMs
-    this.#want(name, generation).callers.push({ askId, untilMs, life })
+    this.#want(name, generation).callers.push({ askId, untilMs, life, erases })
   }
 
   /** Ends a generation whose `expires_at` has come, unless the majority knows other settings. */
@@ -129,22 +136,18 @@ export class Endings extends Part {
 
   #carryOut(name: string, { generation, callers }: Ending): void {
     this.#open.delete(name)
-    this.#deletions.begin(
-      name,
-      generation,
-      callers.map(({ askId }) => askId),
-    )
+    this.#deletions.begin(name, generation, callers)
   }
 
   /** Answers the callers when the generation is gone: another node has deleted it, or a later generation has replaced it. */
   #onGone(name: string, { generation, callers, isProposed }: Ending): void {
     this.#open.delete(name)
     const record = this.context.table.database(name)
-    for (const { askId, life } of callers) {
-      if (record?.deleted && record.decree.generation >= generation) this.#answer(askId, { ok: true, record })
+    for (const { askId, life, erases = false } of callers) {
+      if (record?.deleted && record.decree.generation >= generation) this.#tombstones.spread(record, [askId])
       else if (isProposed)
         this.#answer(askId, { ok: false, error: mayBeDeleted(name, 'another database took its name') })
-      else this.ask(askId, { kind: 'delete', name, life })
+      else this.ask(askId, { kind: 'delete', name, life, erases })
     }
   }
 

@@ -1,4 +1,5 @@
 import { type DatabaseRecord, type Decree, finalName, successorName } from '@dbcluster/protocol'
+import { LIFE_END_LEVEL } from '@dbcluster/protocol/internal'
 import type { CoreContext } from '../../context.js'
 
 /** The generation of a name that is decided next. */
@@ -68,3 +69,7 @@ export const otherSeeder = (context: CoreContext, name: string): string | undefi
     return isSeeder && peerId !== context.self.peerId && context.isLive(peerId)
   })?.peerId
 }
+
+/** The time that a record gets for the end of a life. Undefined while some node would refuse that field. */
+export const timeOfEnd = ({ level, wallMs }: CoreContext): number | undefined =>
+  level >= LIFE_END_LEVEL ? Math.floor(wallMs) : undefined

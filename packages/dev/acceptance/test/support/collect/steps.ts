@@ -82,6 +82,9 @@ export const STEPS: Readonly<Record<string, Step>> = {
     await model.rest()
     for (const { path } of [model.single, model.follower])
       await eventually(`${path} has no byte of ${name}`, () => !hasBytes(path, stamp), { limitMs: 20_000 })
+    // The writes of later steps cannot create an erased database.
+    await soon(`${name} is signed up`, () => model.client.databases.create(name, { owner: 'model' }))
+    await remove(model, name, 'delete')
   },
 
   'kill a single run': async (model, name) => {

@@ -8,9 +8,16 @@ const DAY_MS = 86_400_000
 /** An expiry that no run reaches. */
 export const farFuture = (): string => new Date(Date.now() + 30 * DAY_MS).toISOString()
 
-/** Creates an empty database. */
-export const create: Step['plan'] = ({ name, state }) =>
-  state === undefined ? { after: newStates([]), send: ({ client }) => client.database(name) } : undefined
+/** Creates an empty database by opening it. That never brings an erased name back. */
+export const create: Step['plan'] = ({ name, state, erased }) => {
+  if (state !== undefined) return undefined
+  return {
+    refusals: [erased === 'yes' && 'DATABASE_NOT_FOUND'],
+    excuses: erased === 'perhaps' ? ['DATABASE_NOT_FOUND'] : [],
+    after: newStates([]),
+    send: ({ client }) => client.database(name),
+  }
+}
 
 /** Deletes a database. */
 export const remove: Step['plan'] = ({ name, state }) =>
@@ -24,12 +31,12 @@ export const remove: Step['plan'] = ({ name, state }) =>
 export const sleep: Step['plan'] = ({ state }) => state && { excuses: ['CONFLICT'], send: ({ db }) => db.hibernate() }
 
 /** Makes a backup, which later steps may restore. */
-export const backUp: Step['plan'] = ({ name, state, backups }) => {
+export const backUp: Step['plan'] = ({ name, state, life, backups }) => {
   if (!isFilled(state)) return undefined
   return {
     send: async ({ client }) => {
       const { backup } = await client.backups.create(name)
-      backups.push({ at: new Date(String(backup?.taken_at)), state })
+      backups.push({ at: new Date(String(backup?.taken_at)), state, life })
     },
   }
 }

@@ -7,8 +7,9 @@ import { allowedStates, matchState } from './judge.js'
 import { LiveViews } from './live-views.js'
 import type { Machines } from './machines.js'
 import { observe } from './observe.js'
+import { Owners } from './owners.js'
 import { isFilled, NO_SETTINGS, type State } from './state.js'
-import type { Call, Moment, Subject } from './step.js'
+import type { Call, Moment, Source, Subject } from './step.js'
 import { STEPS } from './steps.js'
 
 const NAMES_IN_USE = 3
@@ -16,11 +17,19 @@ const NAMES_IN_USE = 3
 const NEIGHBOUR_SHARE = 0.8
 /** From this step on, a kind that has never succeeded comes as soon as a database allows it. */
 const OVERDUE_AFTER = 35
+/** The kinds of steps that need a reused name, and the step from which the model works towards one. */
+const REUSE_KINDS = ['earlier', 'oldBranch']
+const REUSE_AFTER = 20
 /** How long a lost response waits for its job to end. The retry then meets a finished job, or a running one. */
 const HOLD_MS = [0, 10_000, 10_000]
 
 interface Tracked extends Subject {
   state: State | undefined
+  life: number
+  source?: Source | undefined
+  isReused?: boolean
+  isSignUp?: boolean
+  erased?: Subject['erased']
   wasConfigured?: boolean
   clusterId?: string | undefined
   readonly past: Moment[]
@@ -43,6 +52,7 @@ export class FeaturesModel {
   readonly unproven = new Set(Object.keys(STEPS))
   /** The test stops them. */
   readonly liveViews: LiveViews
+  readonly owners: Owners
   readonly #cluster: TestCluster
   readonly #chance: Chance
   readonly #machines: Machines | undefined
@@ -54,6 +64,7 @@ export class FeaturesModel {
     this.#machines = machines
     this.#cluster = cluster
     this.#chance = chance
+    this.owners = new Owners(cluster)
     this.liveViews = new LiveViews(cluster.httpClient())
   }
 
@@ -82,11 +93,14 @@ export class FeaturesModel {
   #choose(stamp: number): Choice {
     const [chance, last] = [this.#chance, this.#last]
     while (this.#inUse().length < NAMES_IN_USE)
-      this.#databases.push({ name: `db${this.#databases.length}`, state: undefined, past: [], backups: [] })
+      this.#databases.push({ name: `db${this.#databases.length}`, state: undefined, life: 0, past: [], backups: [] })
     const overdue = [...(stamp > OVERDUE_AFTER ? this.unproven : [])]
       .flatMap((kind) => this.#inUse().flatMap((subject) => this.#plan(kind, subject, stamp) ?? []))
       .filter(({ kind, call }) => kind !== last?.kind && !call.refusals?.some(Boolean))
     if (overdue.length > 0) return pick(chance, overdue)
+    const lacksReuse = this.owners.unproven.size > 0 || REUSE_KINDS.some((kind) => this.unproven.has(kind))
+    const towards = lacksReuse && stamp > REUSE_AFTER && chance.happens(0.7) && this.#towardsReuse(stamp)
+    if (towards) return towards
     const neighbours = last && !last.target.inDoubt && STEPS[last.kind]?.next
     const lots = Object.entries(STEPS).flatMap(([kind, { weight }]) => Array<string>(weight).fill(kind))
     for (;;) {
@@ -96,6 +110,27 @@ export class FeaturesModel {
           : this.#plan(pick(chance, lots), pick(chance, this.#inUse()), stamp)
       if (choice !== undefined) return choice
     }
+  }
+
+  /** The next step towards a copy whose source's name has another owner. Chance alone would take hundreds of steps. */
+  #towardsReuse(stamp: number): Choice | undefined {
+    const all = this.#inUse()
+    const copies = all.filter(({ state, source }) => state && source && !source.isTemplate)
+    const original = all.find(({ name }) => copies.some(({ source }) => source?.name === name))
+    if (original !== undefined) {
+      if (original.state === undefined) return this.#plan('signUp', original, stamp)
+      const copy = copies.find(({ source }) => source?.name === original.name && source.life !== original.life)
+      if (original.state.settings.protected || original.state.settings.read_only)
+        return this.#plan('configure', original, stamp)
+      if (copy === undefined || !(isFilled(original.state) || original.isSignUp))
+        return this.#plan('delete', original, stamp)
+      return this.#plan('oldBranch', copy, stamp) ?? this.#plan('earlier', original, stamp)
+    }
+    const filled = all.find(({ state }) => isFilled(state))
+    if (filled === undefined) return undefined
+    const others = all.filter((one) => one !== filled)
+    if (others.every(({ state }) => state)) return this.#plan('delete', pick(this.#chance, others), stamp)
+    return this.#plan('branch', filled, stamp)
   }
 
   /** Undefined if the database does not allow this kind of step now. */
@@ -137,12 +172,30 @@ export class FeaturesModel {
       target.inDoubt = allowed
     }
     if (state === before || (state !== undefined && !call.installs)) checkIdentity(target, clusterId)
+    const isNew = state !== undefined && clusterId !== target.clusterId
+    if (isNew) await this.#noteNew(target, call, stamp)
+    if (state !== undefined) target.erased = undefined
+    else if (kind === 'erase') target.erased = failure === undefined ? 'yes' : (target.erased ?? 'perhaps')
     target.clusterId = clusterId
     target.state = state
     target.wasConfigured =
       state !== undefined && (target.wasConfigured || !isDeepStrictEqual(state.settings, NO_SETTINGS))
-    if (state !== undefined) target.past.push({ at: await now(), state, clusterId })
-    if (!target.inDoubt) await this.liveViews.match(name, state)
+    if (state !== undefined) target.past.push({ at: await now(), state, life: target.life, clusterId })
+    if (target.inDoubt) return
+    await this.liveViews.match(name, state)
+    await this.owners.match(target, isNew ? call : undefined)
+    await this.owners.matchReferences(this.#inUse())
+  }
+
+  /** Another database has the name now. `target` still has the earlier state. */
+  async #noteNew(target: Tracked, { source, signsUp = false, endsLife }: Call, stamp: number): Promise<void> {
+    const isFirst = target.state === undefined
+    const hasEnded = endsLife === 'must' || (endsLife === 'may' && (await this.owners.hasEnded(target)))
+    // A new life has had only the settings that it begins with.
+    if (hasEnded) target.wasConfigured = false
+    if (isFirst || hasEnded) Object.assign(target, { isReused: target.life > 0, life: stamp })
+    target.source = isFirst && source?.name !== target.name ? source : undefined
+    target.isSignUp = signsUp
   }
 
   /** The id of the next database with this name, if one appears in time. */

@@ -19,6 +19,8 @@ export const signUp: Step['plan'] = (scene) => {
     target: name,
     text: `${template ? `into ${name}` : 'empty'}${repeats ? ', twice' : ''}`,
     installs: true,
+    signsUp: true,
+    source: template && { name: scene.name, life: scene.life, isTemplate: true },
     // Also a database without tables belongs to somebody else.
     refusals: [state !== undefined && 'CONFLICT'],
     after: (template ? [template] : newStates([])).map((source) => ({ ...source, settings })),
@@ -26,6 +28,8 @@ export const signUp: Step['plan'] = (scene) => {
       const { created } = await client.databases.create(name, { ...options, wake: wakes(scene) })
       if (!created) throw new Error('a new database has created: false')
       if (!repeats) return
+      const stranger = await client.databases.create(name, { ...options, owner: undefined }).catch(() => undefined)
+      if (stranger !== undefined) throw new Error('a sign-up without an owner has got an existing database')
       // The first call has made the database, so a disturbed repeat does not count. A wrong answer does.
       const again = await client.databases.create(name, options).catch((error: { code?: string }) => {
         if (error.code === 'CONFLICT') throw error

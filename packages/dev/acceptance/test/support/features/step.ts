@@ -18,18 +18,37 @@ export interface Subject {
   readonly name: string
   /** Undefined: no database has the name. */
   readonly state: State | undefined
+  /** Tells apart the lives of the name. It is the number of the step that began the last one. */
+  readonly life: number
+  /** The database that it was made from, unless it was replaced since. */
+  readonly source?: Source | undefined
+  /** Whether the name was erased, and has had no database since. */
+  readonly erased?: 'yes' | 'perhaps' | undefined
+  /** Whether the name has had an earlier life. */
+  readonly isReused?: boolean
+  /** Whether a sign-up has made it, and nothing has replaced it. */
+  readonly isSignUp?: boolean
   /** Whether it has had a setting since its creation. A replacement keeps that. */
   readonly wasConfigured?: boolean
   /** Its states after earlier steps, the oldest first. */
   readonly past: readonly Moment[]
   /** The backups that steps have made of it. */
-  readonly backups: Pick<Moment, 'at' | 'state'>[]
+  readonly backups: Pick<Moment, 'at' | 'state' | 'life'>[]
+}
+
+/** One life of a name, from which data is copied. */
+export interface Source {
+  readonly name: string
+  readonly life: number
+  /** The copy is a sign-up. */
+  readonly isTemplate?: boolean
 }
 
 /** A time between two steps, and the state of a database then. */
 export interface Moment {
   readonly at: Date
   readonly state: State
+  readonly life: number
   /** Tells apart the databases that have had one name. */
   readonly clusterId: string | undefined
 }
@@ -58,6 +77,11 @@ export interface Call {
   readonly partly?: readonly State[]
   /** A success puts a new database in the target's place. */
   readonly installs?: boolean
+  /** Where an install takes its data. */
+  readonly source?: Source | undefined
+  readonly signsUp?: boolean
+  /** Whether an install ends the life of an existing target. @default it must not */
+  readonly endsLife?: 'must' | 'may' | undefined
   send(clients: Clients): Promise<unknown>
 }
 

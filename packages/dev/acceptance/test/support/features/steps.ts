@@ -1,5 +1,5 @@
 import { erase } from './erasure.js'
-import { branch, importFile, promote, restore, rewind, undelete } from './installs.js'
+import { branch, importFile, promote, promoteEarlier, restore, restoreEarlier, rewind, undelete } from './installs.js'
 import { backUp, configure, create, remove, sleep } from './lifecycle.js'
 import { signUp } from './sign-up.js'
 import type { Step } from './step.js'
@@ -11,7 +11,7 @@ const table = <Name extends string>(rows: Record<Name, Step<NoInfer<Name>>>): Re
 // biome-ignore format: a table
 export const STEPS = table({
   create:      { weight: 9, plan: create,      next: ['import', 'import', 'configure', 'fill'] },
-  signUp:      { weight: 4, plan: signUp,      next: ['execute', 'import', 'delete', 'signUp'] },
+  signUp:      { weight: 4, plan: signUp,      next: ['execute', 'import', 'delete', 'signUp', 'earlier'] },
   configure:   { weight: 5, plan: configure,   next: ['import', 'delete', 'sleep', 'branch', 'execute'] },
   sleep:       { weight: 8, plan: sleep,       next: ['backup'] },
   backup:      { weight: 1, plan: backUp,      next: ['interact'] },
@@ -30,6 +30,8 @@ export const STEPS = table({
   import:      { weight: 1, plan: importFile },
   restore:     { weight: 2, plan: restore,     next: ['execute', 'migrate', 'interact'] },
   rewind:      { weight: 1, plan: rewind,      next: ['execute', 'batch', 'delete'] },
+  earlier:     { weight: 2, plan: restoreEarlier },
+  oldBranch:   { weight: 2, plan: promoteEarlier },
   undelete:    { weight: 1, plan: undelete },
   branch:      { weight: 6, plan: branch,      next: ['transaction', 'promote', 'delete'] },
   promote:     { weight: 2, plan: promote,     next: ['execute', 'rewind'] },
