@@ -38,6 +38,11 @@ export interface Copies {
     options: Cancellable & { readonly betweenRequests?: boolean; readonly asImage?: boolean },
   ): Promise<void>
   /**
+   * Writes an image without the deleted values in its free space and its full-text indexes. `copy` is of no use afterwards.
+   * @throws DbClusterError `DISK_FULL`; the signal's reason
+   */
+  cleanCopy(copy: string, to: string, options: Cancellable): Promise<void>
+  /**
    * Writes what a copy holds, with the schema as its owner wrote it.
    * @throws DbClusterError `DISK_FULL`, `TABLE_NOT_FOUND`; the signal's reason
    */
@@ -104,6 +109,7 @@ export interface Copies {
 export const createCopies = ({ program, version }: CopiesInit): Copies => ({
   copyDatabase: (from, to, { signal, betweenRequests = false, asImage = false }) =>
     runJob({ type: 'copyDatabase', from, betweenRequests, asImage }, { program, to, signal }),
+  cleanCopy: (copy, to, { signal }) => runJob({ type: 'cleanCopy', copy }, { program, to, signal }),
   writeOut: ({ copy, to, format, table, spreadsheet = false }, { signal }) =>
     runJob({ type: 'writeOut', copy, format, table, spreadsheet }, { program, to, signal }),
   loadCopy: ({ to, settings = {}, defaultTable = 'data', ...about }, { signal, onProgress }) =>

@@ -49,6 +49,7 @@ export interface Rehearsal {
 /** The input of each kind of job. */
 export interface Jobs {
   readonly copyDatabase: { readonly from: string; readonly betweenRequests?: boolean; readonly asImage?: boolean }
+  readonly cleanCopy: { readonly copy: string }
   readonly writeOut: {
     readonly copy: string
     readonly format: CopyFormat
@@ -71,6 +72,7 @@ export interface Jobs {
 /** The value that each kind of job returns. A job may also create a file. */
 export interface JobResults {
   readonly copyDatabase: undefined
+  readonly cleanCopy: undefined
   readonly writeOut: { readonly bytes: number }
   readonly loadCopy: LoadedCopy
   readonly checkCopy: undefined

@@ -1,5 +1,6 @@
 import { EventEmitter, once } from 'node:events'
-import { readFileSync } from 'node:fs'
+import { copyFileSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import type { CallerRequest } from '@dbcluster/coordinator'
 import {
   DbClusterError,
@@ -81,6 +82,33 @@ test('a purge stores a backup without deleted values, and changes no row, rowid 
   expect(await rows('SELECT name, sql FROM sqlite_schema ORDER BY 1')).toEqual(schema)
   for (const from of ['plain', "five('kept')", "four WHERE four MATCH 'kept'"])
     expect(await rows(`SELECT rowid, a FROM ${from}`)).toEqual([[2, 'kept']])
+})
+
+test('a sign-up gets no deleted values of its template', async () => {
+  const takeImage = async (_: string, { to }: { readonly to: string }) => {
+    await image()
+    copyFileSync(rqlited.replica.file, to)
+    return { index: 9 }
+  }
+  begin({ logs: { takeImage } })
+  await writeAndDelete()
+  const { coordinator, seedsDirectory } = world.components
+  const { ask } = coordinator
+  const seeds: Buffer[] = []
+  const intercepted = async (request: CallerRequest): Promise<unknown> => {
+    if (request.kind !== 'seed') return ask(request)
+    seeds.push(readFileSync(join(seedsDirectory, `${request.seed}.sqlite`)))
+    const plain = recordOf(request.name)
+    const record = { ...plain, decree: { ...plain.decree, ...(request.signUp && { signUp: request.signUp }) } }
+    world.records.set(record.name, record)
+    return { record, created: true }
+  }
+  Object.assign(coordinator, { ask: intercepted })
+  for (const name of ['acme', 'beta']) await world.result({ op: 'create', database: name, from: database })
+  expect(seeds.map((file) => [file.includes('xyzzysecret'), file.includes('kept')])).toEqual([
+    [false, true],
+    [false, true],
+  ])
 })
 
 test('VACUUM ends the log of pages, which has the earlier states', async () => {

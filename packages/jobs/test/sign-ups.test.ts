@@ -106,7 +106,7 @@ test('an awake template takes one snapshot for all sign-ups between two writes',
     return { index: 9 }
   }
   const init = { records: [recordOf('app_template')], replicas: { app_template: replica } }
-  const { result, vote, proposals } = startNode(init, { logs: { takeImage } })
+  const { result, vote, proposals } = startNode(init, { logs: { takeImage }, copies: createWorld().components.copies })
   vote.resolve()
   for (const table of ['plans', 'prices']) {
     await result({ op: 'execute', database: 'template', statement: { sql: `CREATE TABLE ${table} (a)` } })

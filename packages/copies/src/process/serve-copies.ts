@@ -1,6 +1,7 @@
 import { constants, setPriority } from 'node:os'
 import type { Duplex } from 'node:stream'
 import { Channel, endWithParent, startWatchdog, streamPort } from '@dbcluster/base'
+import { cleanCopy } from '../copy/clean-copy.js'
 import { copyDatabase } from '../copy/copy-database.js'
 import { failureOf } from '../failure-of.js'
 import type { Job, JobContext, JobMethods, JobParentMethods, JobResults, JobType, LoadProgress } from '../jobs.js'
@@ -39,6 +40,8 @@ const perform = (job: Job, context: JobContext): JobResults[JobType] => {
   switch (job.type) {
     case 'copyDatabase':
       return copyDatabase(job, context)
+    case 'cleanCopy':
+      return cleanCopy(job, context)
     case 'writeOut':
       return writeOut(job, context)
     case 'loadCopy':

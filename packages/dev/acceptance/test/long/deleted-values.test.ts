@@ -48,3 +48,18 @@ test.each([0, 1, 2])('a purge of a sleeping database at node %i leaves no delete
   await cluster.client(node).backups.restore(name, { as: `${name}-again`, wake: false })
   await expectKept(`${name}-again`)
 })
+
+test('a customer finds no deleted word of the template, and can read and write at once', async () => {
+  await makeAndDelete('template')
+  const statement = { sql: `SELECT count(*) FROM words_data WHERE instr(block, CAST('${SECRET}' AS BLOB))` }
+  expect((await cluster.ask(0, { op: 'query', database: 'template', statement })).rows).not.toEqual([[0]])
+  for (const [database, wake] of [
+    ['acme', true],
+    ['beta', false],
+  ] as const) {
+    await cluster.ask(0, { op: 'create', database, from: 'template', wake })
+    expect((await cluster.ask(0, { op: 'query', database, statement })).rows).toEqual([[0]])
+    await cluster.ask(0, { op: 'execute', database, statement: { sql: "INSERT INTO notes VALUES ('own')" } })
+    await expectKept(database)
+  }
+})

@@ -23,6 +23,7 @@ import {
   requireVerified,
 } from '../../source-replica.js'
 import { hasTables, type TargetComponents } from '../empty-target.js'
+import { cleanTemplate } from './clean-template.js'
 import type { Fetched, Source } from './source.js'
 import { copyTemplate, leaseOnTemplate } from './template.js'
 
@@ -79,12 +80,13 @@ const requireTemplate = async (node: PresentComponents, context: RequestContext,
 /** Copies the local replica. The copy is the exact state at one index of the Raft log. */
 const copyPresent =
   (node: PresentComponents, source: DatabaseRecord, isTemplate: boolean): Source =>
-  async (to, { signal, report }) => {
+  async (to, { signal, stopping, report }) => {
     const { name } = source
     const { generation, foreignKeys } = source.decree
     const isSame = (): boolean => hasLineage(node.coordinator.database(name), lineageOf(source))
     const fetched = async (more: Pick<Fetched['report'], 'reached'> = {}): Promise<Fetched> => {
       const settings = settingValuesOf(node.coordinator.database(name) ?? source)
+      if (isTemplate) await cleanTemplate(node, to, { signal, stopping })
       return { report: { bytes: (await stat(to)).size, ...more }, settings, foreignKeys, isChecked: true }
     }
     report({ phase: 'copying', bytes: await sizeOf(node.replicas.file(name)) })
