@@ -360,7 +360,7 @@ const rows: readonly Row[] = [
     ...of(`{${Array.from({ length: 70_000 }, (_, at) => `"f${at}":{"a":1}`)}}`),
     413,
     'REQUEST_TOO_LARGE',
-    'the JSON has an object with more than 65536 fields, the limit',
+    'the JSON has an object with more than 65536 fields, or a list with more than 250000 items',
   ],
   [
     'an assertion in a batch',

@@ -9,29 +9,32 @@ const CHARS_PER_OBJECT_MIN = 8
 const MANY_VALUES = 50_000
 /** Twice the named arguments of a statement. An object with 500,000 fields takes a second to parse. */
 const FIELDS_MAX = 65_536
+/** No valid request has a longer list. */
+const ITEMS_MAX = 250_000
 
 /**
  * Estimates the work of parsing a text, which stops this process meanwhile. 8 MB take seconds as empty objects, but milliseconds as one string.
  * @returns whether the text has so many values that its sender should be known first
- * @throws DbClusterError `REQUEST_TOO_LARGE` if it has more objects and lists than any valid request of its size, or too many fields in one object
+ * @throws DbClusterError `REQUEST_TOO_LARGE` if it has more objects and lists than any valid request of its size, or too many entries in one of them
  */
 export const checkDensity = (text: string): boolean => {
   if (text.length < CHECKED_FROM_CHARS) return false
   const objectsMax = Math.floor(text.length / CHARS_PER_OBJECT_MIN)
-  let [objects, commas, fields] = [0, 0, 0]
-  const outerFields: number[] = []
+  let [objects, commas] = [0, 0]
+  // The commas that the innermost object or list may still have, and the same for those around it.
+  let commasLeft = ITEMS_MAX
+  const outer: number[] = []
   for (let at = 0; at < text.length; ) {
     const char = text[at]
-    if (char === ',') commas += 1
-    else if (char === ':') fields += 1
-    else if (char === '[') objects += 1
-    else if (char === '}') fields = outerFields.pop() ?? 0
-    else if (char === '{') {
+    if (char === ',') {
+      commas += 1
+      commasLeft -= 1
+      if (commasLeft < 0) throw tooWide()
+    } else if (char === '{' || char === '[') {
       objects += 1
-      outerFields.push(fields)
-      fields = 0
-    }
-    if (fields > FIELDS_MAX) throw tooWide()
+      outer.push(commasLeft)
+      commasLeft = (char === '{' ? FIELDS_MAX : ITEMS_MAX) - 1
+    } else if (char === '}' || char === ']') commasLeft = outer.pop() ?? 0
     if (objects > objectsMax) throw tooDense(objectsMax)
     at = char === '"' ? endOfString(text, at + 1) : at + 1
   }
@@ -48,6 +51,10 @@ const tooDense = (objectsMax: number): DbClusterError =>
   )
 
 const tooWide = (): DbClusterError =>
-  new DbClusterError('REQUEST_TOO_LARGE', `the JSON has an object with more than ${FIELDS_MAX} fields, the limit`, {
-    hint: 'to store a JSON document, send it as one string',
-  })
+  new DbClusterError(
+    'REQUEST_TOO_LARGE',
+    `the JSON has an object with more than ${FIELDS_MAX} fields, or a list with more than ${ITEMS_MAX} items`,
+    {
+      hint: 'to store a JSON document, send it as one string',
+    },
+  )

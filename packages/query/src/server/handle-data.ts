@@ -21,6 +21,7 @@ import {
   checkStatements,
   checkWritable,
   damageError,
+  planAhead,
   type RequestContext,
   withIntegerArguments,
 } from '@dbcluster/replica'
@@ -40,6 +41,9 @@ export interface Handled {
 /** Handles an operation on the rows or the schema of a database: checks its statements, finds or creates the database, and routes it. */
 export const handleData = async (node: QueryNode, context: RequestContext, given: DataOperation): Promise<Handled> => {
   const { principal, deadline } = context
+  // It comes first, because the database's record may change meanwhile.
+  const planning = planAhead(node, given, deadline)
+  const own = planning === undefined ? node : { planner: await planning, limits: node.limits }
   const known = node.coordinator.database(internalName(principal.app, given.database))
   const isPlainQuery = given.op === 'query' && given.since === undefined
   const short = isPlainQuery && known !== undefined ? readHere(node, context, given, known) : undefined
@@ -47,7 +51,7 @@ export const handleData = async (node: QueryNode, context: RequestContext, given
   // Work that has begun goes on.
   if (context.hops === 0 && !continuesTransaction(given)) node.lag.check()
   const operation = settingsOf(known).integerArguments ? withIntegerArguments(given) : given
-  const checks = checksFor(node, known, principal)
+  const checks = checksFor(own, known, principal)
   let checked: CheckedOperation
   try {
     checked = checkStatements(checks, operation)
@@ -61,7 +65,7 @@ export const handleData = async (node: QueryNode, context: RequestContext, given
   if (damaged !== undefined) throw damaged
   const record = known ?? (await create(node, context, operation))
   // Check again for a new database, because only its record shows whether foreign keys are enforced.
-  const { statements } = record === known ? checked : checkStatements(checksFor(node, record, principal), operation)
+  const { statements } = record === known ? checked : checkStatements(checksFor(own, record, principal), operation)
   context.checked = statements
   const route = { record, operation, statements, readOnly, principal, deadline, context, local: node.operations }
   const meter = meterOf(node, context, { operation, record })

@@ -7,6 +7,7 @@ import { Source } from '../syntax/source.js'
 import { asStored, withAddedColumn } from '../syntax/stored-text.js'
 import { alterationOf, tableUnder } from '../syntax/table-definition.js'
 import type { Tree } from '../syntax/tree.js'
+import { ExtendedMap } from './extended-map.js'
 import { type KnownSchema, ROWID_NAMES, tablesAfter, withDefinitions } from './known-schema.js'
 import { otherTriggersSql } from './marker.js'
 import type { SchemaRow } from './schema-row.js'
@@ -33,7 +34,7 @@ export const afterDefinition = (schema: KnownSchema, plan: StatementPlan): Known
   if (plan.kind !== 'ddl' || plan.target === undefined) return schema
   const [tables, definitions] = [tablesAfter(schema, plan), definitionsAfter(schema.definitions ?? [], plan)]
   // Other tables are a new map already.
-  return tables === schema ? withDefinitions(schema, definitions) : Object.assign(tables, { definitions })
+  return Object.assign(tables === schema ? new ExtendedMap(schema) : tables, { definitions })
 }
 
 /**

@@ -15,6 +15,7 @@ import {
 } from '../syntax/table-definition.js'
 import type { Tree } from '../syntax/tree.js'
 import { type DefinitionLinks, linksIn } from './definition-links.js'
+import { ExtendedMap } from './extended-map.js'
 import { perRow, type SchemaRow } from './schema-row.js'
 import { volatileDefaultOf } from './volatile.js'
 
@@ -194,7 +195,7 @@ export const tablesAfter = (schema: KnownSchema, plan: StatementPlan): KnownSche
   switch (plan.verb) {
     case 'CREATE TABLE':
     case 'CREATE VIRTUAL TABLE':
-      return known === undefined ? new Map(schema).set(name, knownTableOf(plan.sql, schema.values())) : schema
+      return known === undefined ? new ExtendedMap(schema, [[name, knownTableOf(plan.sql, schema.values())]]) : schema
     case 'DROP TABLE': {
       const next = new Map(schema)
       return next.delete(name) ? next : schema

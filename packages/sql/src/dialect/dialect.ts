@@ -124,7 +124,8 @@ export class Dialect {
   }
 
   #refuseUnusableViews({ sql, verb, explain }: StatementPlan, definitions: readonly SchemaRow[]): void {
-    if (this.#callers(definitions).length === 0 || verb === 'CREATE VIEW' || explain) return
+    if (verb === 'CREATE VIEW' || explain || (verb === 'CREATE TABLE' && !/select|values/i.test(sql))) return
+    if (this.#callers(definitions).length === 0) return
     const views = unusableViews(definitions, this.engine())
     const view = usedView(sql, views)
     if (view === undefined) return
