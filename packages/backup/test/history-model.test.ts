@@ -12,6 +12,9 @@ test('writes that a slow clock dated before all nodes restarted do not pass for 
 test('a restore after the end of the history names no time before the writes that it has', () =>
   playHistoryModel(715, 1))
 
+test('followers that had no report since a recovery store the last writes of a deleted database', () =>
+  playHistoryModel(997, 1))
+
 test.each([
   ['a database that is replaced right after it gives no abandoned state without a note', 33],
   ['a new lineage gets its image at once, although the followers have not listed the store', 340],

@@ -241,6 +241,13 @@ describe('after the disks of all nodes were set back', () => {
     expect(world.store.keys().filter((key) => key.includes('/g2-'))).toEqual([])
   })
 
+  test('a database that is deleted before its comparison is the last one of its name, not an abandoned successor', async () => {
+    const { kept } = await abandon(() => world.net.replace(77))
+    world.net.delete()
+    await settle()
+    expect([await world.restored(), setBacks()]).toEqual([kept, 1])
+  })
+
   const lineages = async (): Promise<ReadonlySet<number | undefined>> =>
     new Set((await world.net.node().list(DATABASE, signal)).map(({ note }) => note?.position?.recovery))
 

@@ -46,6 +46,7 @@ export interface SetBacksComponents {
   /** See `BackupsComponents`. */
   confirm?(database: string): Promise<CopyPosition | undefined>
   stateOf(database: string, generation: number): LifeState
+  generationOf?(database: string): number | undefined
   readonly logger: Logger
   nowMs(): number
   catalog(): BackupCatalog
@@ -92,6 +93,31 @@ export class SetBacks {
     return laterAgeMs !== undefined || confirmed.index < storedIndex ? this.#begin(log, signal) : 'unsure'
   }
 
+  /**
+   * Finds a set-back in a database that was deleted before its comparison: the store has a later generation from before that deletion,
+   * and the name's record does not.
+   * @param ended `reachedMs` is 0 while the node lacks the clocks of a majority, and so may lack its metadata
+   * @throws DbClusterError `BACKUP_STORE_FAILED`
+   */
+  async reviewDeleted(
+    ended: Pick<OwnLog, 'database' | 'generation'> & { readonly removedAtMs: number; readonly reachedMs: number },
+    signal: AbortSignal,
+  ): Promise<Verdict> {
+    const { catalog, generationOf, nowMs } = this.#components
+    const { database, generation, removedAtMs, reachedMs } = ended
+    const isLast = (): boolean => generationOf?.(database) === generation
+    if (!isLast()) return 'continues'
+    const backups = await catalog().list(database, signal)
+    const count = catalog().setBackMarks.countOf(ended)
+    const later = backups.filter(
+      (one) => one.generation > generation && setBacksOf(one.note?.position?.recovery) >= count,
+    )
+    if (later.some(({ takenAtMs }) => takenAtMs > removedAtMs - SPREAD_MAX_MS)) return 'continues'
+    if ((await catalog().lastOwn(later, signal)) === undefined || !isLast()) return 'continues'
+    if (reachedMs === 0 || nowMs() - removedAtMs < SPREAD_MAX_MS) return 'unsure'
+    return this.#begin({ database, generation, recovery: count * SET_BACK_STEP }, signal)
+  }
+
   /** Begins a new lineage for a log that no replica can compare with the store. @throws DbClusterError `BACKUP_STORE_FAILED` */
   async beginUncompared(log: OwnLog, signal: AbortSignal): Promise<'began'> {
     if (this.#isOutdated(log)) return 'began'
@@ -107,7 +133,7 @@ export class SetBacks {
   }
 
   /** Abandons what the store has of a name, unless a node has just done that. @throws DbClusterError `BACKUP_STORE_FAILED` */
-  async #begin(log: OwnLog, signal: AbortSignal, isNewCluster = false): Promise<'began'> {
+  async #begin(log: Omit<OwnLog, 'clusterId'>, signal: AbortSignal, isNewCluster = false): Promise<'began'> {
     const { catalog, stateOf, logger, nowMs, onFound } = this.#components
     const { database, generation } = log
     if (this.#isOutdated(log)) return 'began'
@@ -122,7 +148,7 @@ export class SetBacks {
     return 'began'
   }
 
-  #isOutdated(log: OwnLog): boolean {
+  #isOutdated(log: Omit<OwnLog, 'clusterId'>): boolean {
     return this.#components.catalog().setBackMarks.countOf(log) !== setBacksOf(log.recovery)
   }
 

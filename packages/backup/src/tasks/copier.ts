@@ -11,7 +11,7 @@ import type { Copy } from '../catalog/copy.js'
 import { backupsInOrder, inOrder, standingOf } from '../catalog/copy-order.js'
 import type { Backup } from '../catalog/listing.js'
 import { isPurged, lastPurgeOf } from '../catalog/purge-mark.js'
-import type { Comparison, SetBacks } from '../catalog/set-backs.js'
+import type { Comparison, SetBacks, Verdict } from '../catalog/set-backs.js'
 import { SEED_INDEX } from '../history/segment-name.js'
 import type { HistoryWriter } from '../history/write/history-writer.js'
 import { type LastBackup, type Rest, restAfter, type Subject } from '../schedule/backup-plan.js'
@@ -61,6 +61,7 @@ export class Copier {
     const isKnown = history?.knows(subject) === true
     const known = isKnown ? await settle() : 'unreadable'
     if (known !== 'unreadable') return known
+    if (rest === 'ended' && (await this.#reviewDeleted(subject, signal)) === 'unsure') return undefined
     const mayBeCurrent = rest === undefined || rest === 'ended' || ((await history?.check(subject, signal)) ?? true)
     const find = () => (rest === 'ended' ? this.#findEnded(subject, signal) : this.#findCurrent(subject, signal))
     const found = mayBeCurrent ? await find() : undefined
@@ -221,6 +222,11 @@ export class Copier {
     if (own === undefined || own.recovery !== position.recovery % SET_BACK_STEP) return true
     if (own.index !== position.index) return subject.rest !== undefined || own.index < position.index
     return record.data_version !== undefined && record.data_version !== (await dataVersionOf?.(subject.database))
+  }
+
+  #reviewDeleted({ database, generation, removedAtMs = 0 }: Subject, signal: AbortSignal): Promise<Verdict> {
+    const reachedMs = clockOf(this.#components).reachedMs()
+    return this.#components.setBacks.reviewDeleted({ database, generation, removedAtMs, reachedMs }, signal)
   }
 
   /** For a deleted or replaced database, finds an intact backup that is at least as new as this node's quarantined replica. */

@@ -27,6 +27,8 @@ export class LeaderWatch {
     const lag = standing.throughIndex - tail.storedIndex
     if (lag <= 0 || !this.#attempts.isDue(beganMs)) return false
     try {
+      // A new replica cannot compare its log by itself, and the replicas that can may leave.
+      if (standing.hasUnheldCut === true && tail.storedIndex === 0) await tail.compare(signal)
       let isStalled = false
       if (lag >= 2 * SILENCE_MAX_INDEXES || (await this.#hasOverdueWrite(signal))) {
         await tail.locate(signal)

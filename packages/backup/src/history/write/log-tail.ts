@@ -124,15 +124,9 @@ export class LogTail {
     if (standing?.recovery !== recovery || standing.throughIndex < untilIndex || first === undefined) return undefined
     if (lacksEntries(first, afterIndex)) return this.known.vouchesFor(afterIndex)
     // After a set-back, the caller learns of the new lineage from its next listing.
-    if (!(await this.locate(signal))) {
-      const index = this.known.incomparableIndex
-      if (index === undefined) return undefined
-      // A request for a comparison causes no further one, so two nodes never ask each other in a circle.
-      if (afterIndex === untilIndex) return false
-      await this.#fills.send({ recovery, afterIndex: index, untilIndex: index }, signal)
-      if (this.#fills.testimony !== 'compared') return false
-      if (!(await this.locate(signal, 'compared'))) return undefined
-    }
+    // A request for a comparison causes no further one, so two nodes never ask each other in a circle.
+    if (!(await (afterIndex === untilIndex ? this.locate(signal) : this.compare(signal))))
+      return this.known.incomparableIndex === undefined ? undefined : false
     if (this.known.timeline.recovery !== recovery) return false
     for (let before = -1; before < this.storedIndex && this.storedIndex < untilIndex; ) {
       before = this.storedIndex
@@ -144,6 +138,14 @@ export class LogTail {
   /** Lists the store, and stores no entries. See {@link KnownHistory.locate}. */
   locate(signal: AbortSignal, testimony?: Testimony): Promise<boolean> {
     return this.#inTurn(() => this.known.locate(this.#log, signal, testimony), signal)
+  }
+
+  /** The same, but a log that cannot be compared also counts if another replica has compared its own. */
+  async compare(signal: AbortSignal): Promise<boolean> {
+    const [continues, index] = [await this.locate(signal), this.known.incomparableIndex]
+    if (index === undefined) return continues
+    await this.#fills.send({ recovery: this.known.timeline.recovery, afterIndex: index, untilIndex: index }, signal)
+    return this.#fills.testimony === 'compared' && this.locate(signal, 'compared')
   }
 
   /** Takes the report of another node, after the segment that is being stored. */
