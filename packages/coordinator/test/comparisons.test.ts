@@ -1,6 +1,6 @@
 import { DbClusterError } from '@dbcluster/protocol'
+import { UNCOMPARED_LEVEL } from '@dbcluster/protocol/internal'
 import { beforeEach, describe, expect, test } from '@jest/globals'
-import { UNCOMPARED_LEVEL } from '../src/core/replica/due-comparisons.js'
 import { INFO, LocalCluster, type LocalNode } from './support/local-cluster.js'
 import { start, votersOf } from './support/repaired.js'
 

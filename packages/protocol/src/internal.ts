@@ -5,6 +5,7 @@ export { endOfString } from './encoding/parse-json.js'
 export {
   LIFE_END_LEVEL,
   OLDEST_LEVEL,
+  UNCOMPARED_LEVEL,
   UPGRADE_ADVICE,
 } from './levels.js'
 export type { CopyPlan } from './messages/copy.js'

@@ -28,6 +28,9 @@ export const UPGRADE_ADVICE =
 /** The level from which a record has the time at which the last life of its name ended. */
 export const LIFE_END_LEVEL = 7
 
+/** The level from which a replica reports that it cannot be compared with the others. */
+export const UNCOMPARED_LEVEL = 7
+
 /** The level of a node that announces none, and of data without a mark. */
 export const FIRST_LEVEL = 1
 

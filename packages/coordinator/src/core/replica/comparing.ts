@@ -1,8 +1,9 @@
 import type { ReplicaState } from '@dbcluster/protocol'
+import { UNCOMPARED_LEVEL } from '@dbcluster/protocol/internal'
 import type { HostAnswer } from '../host-questions.js'
 import { onDamage } from './damage.js'
 import { DIFFERS } from './disowned.js'
-import { COMPARE_EVERY_MS, HASHING, UNCOMPARED_LEVEL } from './due-comparisons.js'
+import { COMPARE_EVERY_MS, HASHING } from './due-comparisons.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { keyOf, NEVER, type Report, runOf } from './replica.js'
 

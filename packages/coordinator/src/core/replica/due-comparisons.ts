@@ -3,8 +3,6 @@ import { NEVER } from './replica.js'
 
 /* When the rows of a replica are to be compared with those of the others. `comparing.ts` does it. */
 
-/** From this level on, a replica's state says that its comparison keeps failing. */
-export const UNCOMPARED_LEVEL = 7
 /** How often the rows of one database are hashed, unless a caller waits. */
 export const COMPARE_EVERY_MS = 24 * 60 * 60_000
 const QUIET_AFTER_START_MS = 10 * 60_000
