@@ -119,7 +119,7 @@ describe.each([
       [false, true],
     ],
     [['PRAGMA foreign_keys=OFF; DELETE FROM p'], []],
-    [['PRAGMA foreign_keys=ON'], [true]],
+    [['PRAGMA foreign_keys=ON'], []],
   ])('after the scripts %j, has reported foreign keys as %j to the leader', async (scripts, expected) => {
     const reports: unknown[] = []
     const interact = executor.interact.bind(executor)

@@ -14,6 +14,9 @@ import type { Tree } from './syntax/tree.js'
 /** The hidden table that holds the idempotency keys of a database. */
 export const KEYS_TABLE = '_dbcluster_keys'
 
+/** Begins the names of the empty indexes of that table, which mark callers that have switched foreign keys off. */
+export const PRAGMA_MARK_PREFIX = `${KEYS_TABLE}_pragma_`
+
 /** The tables that nodes make in a database. */
 export const HIDDEN_TABLES: readonly string[] = [
   APPLICATION_ID_TABLE,

@@ -5,6 +5,7 @@ import { text } from 'node:stream/consumers'
 import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import { createClient } from '@libsql/client/web'
+import { hibernate } from './support/asleep.js'
 import { EmbeddedClient } from './support/embedded-client.js'
 
 /**
@@ -357,6 +358,23 @@ describe('version 1', () => {
 })
 
 describe('@libsql/client', () => {
+  test('a lone PRAGMA foreign_keys=ON wakes a database only to end an earlier OFF', async () => {
+    const db = createClient({ url: `${cluster.nodes[0]?.url}/db/keys-on/`, authToken: cluster.key })
+    const statusAfterOn = async (): Promise<string> => {
+      await hibernate(cluster, 0, 'keys-on')
+      await db.execute('PRAGMA foreign_keys=ON')
+      return (await cluster.ask(0, { op: 'status', database: 'keys-on' })).status
+    }
+    await db.batch(['CREATE TABLE p (id PRIMARY KEY)', 'CREATE TABLE c (p REFERENCES p ON DELETE CASCADE)'])
+    await db.batch(['INSERT INTO p VALUES (1)', 'INSERT INTO c VALUES (1)'])
+    expect(await statusAfterOn()).toBe('hibernating')
+    await db.execute('PRAGMA foreign_keys=OFF')
+    expect(await statusAfterOn()).toBe('active')
+    await db.execute('DELETE FROM p')
+    expect((await db.execute('SELECT * FROM c')).rows).toEqual([])
+    db.close()
+  })
+
   test.each(['http', 'ws'])("shows hints over %s, and SQLite's own messages as they are", async (scheme) => {
     const url = cluster.nodes[0]?.url.replace('http', scheme) ?? ''
     const db = createClient({ url, authToken: cluster.keys.one ?? '' })

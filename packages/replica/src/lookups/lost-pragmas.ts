@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
-import { KEYS_TABLE, type KnownSchema } from '@dbcluster/sql'
+import type { KnownSchema } from '@dbcluster/sql'
+import { PRAGMA_MARK_PREFIX } from '@dbcluster/sql/internal'
 import type { Execution } from '../execution.js'
 
 /*
@@ -8,18 +9,17 @@ import type { Execution } from '../execution.js'
  * index. So the mark outlasts a sleep and a change of the leader, and a write finds it in the cached schema.
  */
 
-const PREFIX = `${KEYS_TABLE}_pragma_`
 const MARKS = new WeakMap<KnownSchema, ReadonlySet<string>>()
 
 /** The name of a caller's mark. It is a hash, because a subject may be personal data. */
 export const markOf = (caller: string): string =>
-  PREFIX + createHash('sha256').update(caller).digest('hex').slice(0, 32)
+  PRAGMA_MARK_PREFIX + createHash('sha256').update(caller).digest('hex').slice(0, 32)
 
 /** The marks of all callers. */
 export const marksIn = (schema: KnownSchema): ReadonlySet<string> => {
   let marks = MARKS.get(schema)
   if (marks === undefined) {
-    marks = new Set(schema.definitions?.flatMap(({ name }) => (name.startsWith(PREFIX) ? name : [])))
+    marks = new Set(schema.definitions?.flatMap(({ name }) => (name.startsWith(PRAGMA_MARK_PREFIX) ? name : [])))
     MARKS.set(schema, marks)
   }
   return marks
