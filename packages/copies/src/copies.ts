@@ -41,7 +41,6 @@ export interface Copies {
    * Writes an image without the deleted values in its free space and its full-text indexes. `copy` is of no use afterwards.
    * @throws DbClusterError `DISK_FULL`; the signal's reason
    * @internal
-   * @internal
    */
   cleanCopy(copy: string, to: string, options: Cancellable): Promise<void>
   /**
