@@ -107,7 +107,7 @@ describe('an operator’s token', () => {
       .sign(Buffer.from(text))
     const authenticator = createAuthenticator({
       operatorSecrets: [secret],
-      jwt: [{ algorithm: 'HS256', key: text }],
+      jwt: [{ algorithm: 'HS256', key: text, audience: claims.aud }],
       nowMs: () => NOW_MS,
     })
     expect(await authenticator.authenticate(token)).not.toHaveProperty('operator')

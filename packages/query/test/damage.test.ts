@@ -49,7 +49,13 @@ const storeWith = async (...databases: readonly string[]) => {
   const components = { network: () => ({ id: 'n' }), nowMs: Date.now, checkRoom: nothing, checkCopy: nothing }
   const init = { store, directory: folder, intervalMs: 1, keepMs: 1 }
   const backups = new Backups(init, components as unknown as BackupsComponents)
-  const about = { generation: 1, cluster_id: 'c1', replication_factor: 3, foreign_keys: true, rqlite_major: 8 }
+  const about = {
+    generation: 1,
+    cluster_id: recordOf('app_users').decree.clusterId,
+    replication_factor: 3,
+    foreign_keys: true,
+    rqlite_major: 8,
+  }
   for (const [at, database] of databases.entries()) {
     const copy = { file, takenAtMs: Date.UTC(2026, 11, 17 + at), about: { database, ...about } }
     await backups.catalog().save(copy, new AbortController().signal)
