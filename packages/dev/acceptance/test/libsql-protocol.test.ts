@@ -358,7 +358,7 @@ describe('version 1', () => {
 })
 
 describe('@libsql/client', () => {
-  test('a lone PRAGMA foreign_keys=ON wakes a database only to end an earlier OFF', async () => {
+  test('a lone PRAGMA foreign_keys=ON wakes a database only to end an earlier OFF, which no copy inherits', async () => {
     const db = createClient({ url: `${cluster.nodes[0]?.url}/db/keys-on/`, authToken: cluster.key })
     const statusAfterOn = async (): Promise<string> => {
       await hibernate(cluster, 0, 'keys-on')
@@ -369,6 +369,10 @@ describe('@libsql/client', () => {
     await db.batch(['INSERT INTO p VALUES (1)', 'INSERT INTO c VALUES (1)'])
     expect(await statusAfterOn()).toBe('hibernating')
     await db.execute('PRAGMA foreign_keys=OFF')
+    await cluster.client().databases.create('keys-copy', { from: 'keys-on' })
+    expect(await (await cluster.client().database('keys-copy')).execute('DELETE FROM p')).toMatchObject({
+      rowsAffected: 1,
+    })
     expect(await statusAfterOn()).toBe('active')
     await db.execute('DELETE FROM p')
     expect((await db.execute('SELECT * FROM c')).rows).toEqual([])

@@ -11,9 +11,12 @@ import type { Execution } from '../execution.js'
 
 const MARKS = new WeakMap<KnownSchema, ReadonlySet<string>>()
 
-/** The name of a caller's mark. It is a hash, because a subject may be personal data. */
-export const markOf = (caller: string): string =>
-  PRAGMA_MARK_PREFIX + createHash('sha256').update(caller).digest('hex').slice(0, 32)
+/** Begins the marks that count in a database. A copy also has those of its source. */
+export const ownMarkPrefix = (clusterId: string): string => `${PRAGMA_MARK_PREFIX}${clusterId}_`
+
+/** The name of a caller's mark. It has a hash, because a subject may be personal data. */
+export const markOf = ({ caller, clusterId }: Pick<Execution, 'caller' | 'clusterId'>): string =>
+  ownMarkPrefix(clusterId) + createHash('sha256').update(caller).digest('hex').slice(0, 32)
 
 /** The marks of all callers. */
 export const marksIn = (schema: KnownSchema): ReadonlySet<string> => {
@@ -26,7 +29,7 @@ export const marksIn = (schema: KnownSchema): ReadonlySet<string> => {
 }
 
 /** Whether foreign keys count, although the caller's last `PRAGMA foreign_keys` was an OFF that none of its writes has used. */
-export const mayExpectNoKeys = ({ caller, foreignKeys }: Execution, schema: KnownSchema): boolean => {
+export const mayExpectNoKeys = (execution: Execution, schema: KnownSchema): boolean => {
   const marks = marksIn(schema)
-  return foreignKeys && marks.size > 0 && marks.has(markOf(caller))
+  return execution.foreignKeys && marks.size > 0 && marks.has(markOf(execution))
 }
