@@ -4,19 +4,16 @@ import {
   createDatabaseKey,
   type KeyComponents,
   type KeyListComponents,
-  keysNaming,
 } from '@dbcluster/admin'
 import {
   type AuditLog,
   type CreateOperation,
   type CreateResult,
   DbClusterError,
-  internalName,
   type KeyInfo,
   type Principal,
   toDbClusterError,
 } from '@dbcluster/protocol'
-import { hasLifeEnded } from '@dbcluster/protocol/internal'
 import type { RequestContext } from '@dbcluster/replica'
 
 /** What a node needs to create the API key for a sign-up. A sign-up is a `create` request, which makes a database and optionally a key for it. */
@@ -58,22 +55,4 @@ export const keyOfSignUp = async (
       hint: 'repeat the request with the same owner or call, or make the key with POST /v1/keys',
     })
   }
-}
-
-/** Takes a name out of the API keys that listed it before its last deletion, because a sign-up gives it to a new owner. The caller's key keeps it. */
-export const endEarlierKeys = async (
-  node: KeyListComponents,
-  { app, subject }: Principal,
-  database: string,
-): Promise<void> => {
-  const { coordinator } = node
-  const record = coordinator.record(internalName(app, database))
-  const ended = record?.established && hasLifeEnded(record) ? record.decree.generation : record?.lifeEnd?.generation
-  if (ended === undefined) return
-  const earlier = keysNaming(node, app, database).filter(({ id, recordId, outlasts }) => {
-    const since = coordinator.key(recordId)?.grant?.since ?? {}
-    const isForNext = Object.hasOwn(since, database) && Number(since[database]) > ended
-    return outlasts && !isForNext && subject !== `key:${id}`
-  })
-  await Promise.all(earlier.map(({ recordId: id }) => coordinator.ask({ kind: 'putKey', id, without: database })))
 }

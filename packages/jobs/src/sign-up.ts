@@ -15,6 +15,7 @@ import {
 import type { RequestContext } from '@dbcluster/replica'
 import { withGeneration } from './begin-job.js'
 import { checkUnreserved } from './install/check-unreserved.js'
+import { endEarlierKeys } from './install/ended-keys.js'
 import { readFirstSettings } from './install/first-settings.js'
 import { Install } from './install/install.js'
 import { nameTaken } from './install/plan.js'
@@ -23,7 +24,7 @@ import { fromPresent } from './install/sources/present.js'
 import type { Source } from './install/sources/source.js'
 import type { JobComponents } from './kinds.js'
 import { type JobRunner, STATUS_WAIT_MS } from './runner.js'
-import { checkKey, endEarlierKeys, keyOfSignUp, type SignUpKeyComponents } from './sign-up-key.js'
+import { checkKey, keyOfSignUp, type SignUpKeyComponents } from './sign-up-key.js'
 
 type Components = JobComponents & SignUpKeyComponents & { readonly jobs: JobRunner }
 
@@ -141,7 +142,7 @@ class SignUpRequest {
   async #runJob(source: Source): Promise<void> {
     const { principal, deadline } = this.#context
     await this.#install.check()
-    await endEarlierKeys(this.#node, principal, this.#operation.database)
+    await endEarlierKeys(this.#node, principal, { database: this.#operation.database })
     if (this.#runningJob() !== undefined) return this.#followJob(source)
     return this.#node.jobs.inTurn(holderOf(principal), deadline, () => this.#followJob(source))
   }

@@ -94,7 +94,10 @@ describe('a branch', () => {
     const branchPoints = [{ database: 'pr', generation: 1, dataVersion: 7 }]
     begin({ records: [{ ...source, decree: { ...source.decree, branchPoints } }] })
     await branch()
-    expect(seeds[0]?.branchPoints).toEqual([{ database: 'shop', generation: 1, dataVersion: 0 }])
+    expect(seeds[0]?.branchPoints).toEqual([
+      { database: 'shop', generation: 1, dataVersion: 0 },
+      { database: 'pr', generation: 1 },
+    ])
   })
 
   test('is made of a database that only its idempotency keys take beyond its size limit', async () => {

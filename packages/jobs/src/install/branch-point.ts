@@ -26,7 +26,7 @@ type Found = Pick<SchemaDiff, 'original_changed' | 'original_deleted'>
 export const nextBranchPoints = async (
   { coordinator }: Pick<TargetComponents, 'coordinator'>,
   { app, kind, source, target }: InstallRequest & { readonly app: string },
-  { file, report, generation: past }: Fetched & { readonly file: string },
+  { file, report, generation: past, resumes }: Fetched & { readonly file: string },
 ): Promise<Pick<Decree, 'branchPoints'>> => {
   if (kind === 'create') return {}
   const position = report.reached?.position
@@ -44,6 +44,7 @@ export const nextBranchPoints = async (
     line.push({ database: source, ...own })
   else if (kind === 'restore' && source !== undefined && source !== target && own)
     line.push({ database: source, generation })
+  if (resumes !== undefined) line.push({ database: target, generation: resumes })
   // A replaced database keeps its labels, which name its originals.
   const all = [...branchPointsOf(replaced).map(withoutVersion), ...line]
   const last = all.filter((one) => one === all.findLast(({ database }) => database === one.database))

@@ -17,7 +17,7 @@ import {
 } from '@dbcluster/replica'
 import { ASSERT_EMPTY, SEAL_STATEMENTS } from '@dbcluster/rqlite'
 import { SEAL_PRAGMA } from '@dbcluster/sql'
-import { notEmpty } from './plan.js'
+import { checkSameTarget, notEmpty, type Situation } from './plan.js'
 
 /** The components that a job needs to run its own statements on the target database. */
 export interface TargetComponents extends Pick<DatabaseComponents, 'coordinator' | 'planner' | 'limits'> {
@@ -42,6 +42,13 @@ export const hasTables = async (
   return (result as OperationResults['schema']).tables.length > 0
 }
 
+/** An install that may take the place of an empty database. */
+interface Filling {
+  readonly seen: Pick<Situation, 'request' | 'seenGeneration'>
+  readonly request: CallerRequest<'seed'>
+  readonly signal: AbortSignal
+}
+
 /**
  * Creates a database from a file. If a database with that name exists and has no tables, it is replaced.
  * @throws DbClusterError `CONFLICT` if the existing database has a table, or any error of the coordinator's `seed` request
@@ -49,11 +56,7 @@ export const hasTables = async (
 export const seedIfEmpty = async (
   node: TargetComponents,
   context: RequestContext,
-  {
-    database,
-    request,
-    signal,
-  }: Pick<Target, 'database'> & { readonly request: CallerRequest<'seed'>; readonly signal: AbortSignal },
+  { seen, request, signal }: Filling,
 ): Promise<void> => {
   // Drop the generation limit `replacesUpTo`: an empty database may be replaced however new it is. A mere query may have just created it.
   const { replacesUpTo: _, ...wanted } = request
@@ -61,7 +64,13 @@ export const seedIfEmpty = async (
   await seedAfterSeal(
     node,
     { ...wanted, ifEmpty: true },
-    { signal, seal: (due) => sealEmpty(node, context, { database, ...due }) },
+    {
+      signal,
+      seal: async (due) => {
+        checkSameTarget(seen, due.record)
+        await sealEmpty(node, context, { database: seen.request.target, ...due })
+      },
+    },
   )
 }
 

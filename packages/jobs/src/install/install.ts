@@ -163,8 +163,8 @@ export class Install {
     })
     await intend(leftUndone(this.#name, computedIndexes, later))
     const make = async (onBegun?: () => void): Promise<readonly string[]> => {
-      if (replaces === 'empty')
-        await seedIfEmpty(this.#node, this.#context, { database: this.#request.target, request, signal })
+      const seen = { request: this.#request, seenGeneration: this.#seenGeneration }
+      if (replaces === 'empty') await seedIfEmpty(this.#node, this.#context, { seen, request, signal })
       else
         await (this.#fence?.replace(request, signal) ??
           seedDatabase(this.#node, { ...request, replacesUpTo: 0 }, signal))

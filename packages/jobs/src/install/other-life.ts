@@ -2,13 +2,14 @@
  * Keeps the data of one life of a name from the credentials of another. Such data never continues the life that has the name:
  * the install is refused, or it begins a new life.
  */
-import { backupsOf, isRestoredFrom, type StoreComponents } from '@dbcluster/admin'
+import { backupsOf, isRestoredFrom, type KeyListComponents, type StoreComponents } from '@dbcluster/admin'
 import type { Backup } from '@dbcluster/backup'
 import { branchPointsOf } from '@dbcluster/metadata/internal'
-import { type DatabaseRecord, DbClusterError, internalName } from '@dbcluster/protocol'
+import { type DatabaseRecord, DbClusterError, internalName, splitInternalName } from '@dbcluster/protocol'
 import { isOfLife, type LifeMark } from '@dbcluster/protocol/internal'
 import type { RequestContext } from '@dbcluster/replica'
 import { isKnownEmpty, type TargetComponents } from './empty-target.js'
+import { endEarlierKeys } from './ended-keys.js'
 import type { Source } from './sources/source.js'
 
 /** Where an install takes its data, and where it puts them. */
@@ -33,7 +34,7 @@ const NEW_LIFE =
  * @returns a source that throws `CONFLICT` otherwise
  */
 export const withinLife =
-  (node: TargetComponents, context: RequestContext, move: Move, source: Source): Source =>
+  (node: TargetComponents & KeyListComponents, context: RequestContext, move: Move, source: Source): Source =>
   async (to, job) => {
     const recordOf = (database: string) => node.coordinator.record(internalName(context.principal.app, database))
     const life = lifeOfTarget(move, recordOf(move.database))
@@ -48,7 +49,9 @@ export const withinLife =
     const target = living()
     if (target !== undefined && isOwn(target, life)) return fetched
     const notes = target && { notes: [...(fetched.report.notes ?? []), NEW_LIFE] }
-    return { ...fetched, beginsLife: true, report: { ...fetched.report, ...notes } }
+    const resumes = 'generation' in life ? life.generation : undefined
+    if (resumes !== undefined) await endEarlierKeys(node, context.principal, { database: move.as, resumes })
+    return { ...fetched, beginsLife: true, resumes, report: { ...fetched.report, ...notes } }
   }
 
 /** The life of the target's name that the data has come from, if any. */
@@ -58,8 +61,13 @@ const lifeOfTarget = ({ database, as, past }: Move, source: DatabaseRecord | und
   return branchPointsOf(source).find((point) => point.database === as)
 }
 
-const isOwn = (record: DatabaseRecord, life: PastLife): boolean =>
-  'network' in life ? isRestoredFrom(record, life.network) : isOfLife(record, life)
+/** A database that was deleted and restored has a new life, but the same owner. Its branch point in its own name shows that. */
+const isOwn = (record: DatabaseRecord, life: PastLife): boolean => {
+  if ('network' in life) return isRestoredFrom(record, life.network)
+  const { database } = splitInternalName(record.name)
+  const resumed = branchPointsOf(record).find((point) => point.database === database)
+  return isOfLife(record, life) || resumed?.generation === life.generation
+}
 
 /**
  * The life that a backup is of. The restored keys of a lost network belong to the last life of each name, so no other life of that

@@ -139,7 +139,7 @@ export const planInstall = (situation: Situation): InstallPlan => {
 
 const planCreation = (situation: Situation): InstallPlan['replaces'] => {
   const { request, caller, quota, seenGeneration } = situation
-  if (request.replace && seenGeneration > 0) throw changedMeanwhile(request)
+  if (seenGeneration > 0) throw changedMeanwhile(request)
   if (request.kind === 'promote')
     throw notFound(request.target, 'a promotion replaces a database; a branch makes a new one')
   checkMayCreate({ principal: caller }, request.target)
@@ -166,6 +166,7 @@ const planReplacement = (
 const planFilling = (situation: Situation, target: DatabaseRecord): 'empty' => {
   const { request, hasTables } = situation
   if (request.kind === 'create') throw nameTaken(request.target)
+  checkSameTarget(situation, target)
   if (!mayFill(situation))
     throw new DbClusterError('CONFLICT', `there is a database ${JSON.stringify(request.target)} already`, {
       hint: 'choose a new name. A branch replaces a database without tables only with the scope write, or admin if it expires',
@@ -174,6 +175,18 @@ const planFilling = (situation: Situation, target: DatabaseRecord): 'empty' => {
   checkWritable(target)
   if (hasTables === true) throw notEmpty(request.target)
   return 'empty'
+}
+
+/**
+ * Keeps a job from filling another database than the one that it began with, which may be another customer's.
+ * Only a database that a mere request has created may take the place of a missing one.
+ * @throws DbClusterError `CONFLICT`
+ */
+export const checkSameTarget = (
+  { request, seenGeneration }: Pick<Situation, 'request' | 'seenGeneration'>,
+  { decree }: DatabaseRecord,
+): void => {
+  if (decree.generation !== seenGeneration && (seenGeneration > 0 || decree.signUp)) throw changedMeanwhile(request)
 }
 
 /**

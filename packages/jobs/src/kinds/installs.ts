@@ -97,7 +97,7 @@ export const branch = async (
 
 /** Replaces a database with a copy of the current state of another database. */
 export const promote = async (
-  node: InstallComponents & PresentComponents,
+  node: InstallComponents & PresentComponents & PastComponents,
   context: RequestContext,
   { start, database, as, force = false }: JobOrder<'promote'>,
 ): Promise<TransferStatus> => {

@@ -63,6 +63,54 @@ test('a promotion drops no write: it is refused, or the write is in the new data
   await expect(second.promote('shop')).rejects.toMatchObject({ code: 'CONFLICT' })
 }, 120_000)
 
+/** Signs a customer up, and leaves a branch of its rows. */
+const withBranch = async (name: string): Promise<void> => {
+  const { database } = await cluster.client(0).databases.create(name, { owner: 'first' })
+  await database.execute("CREATE TABLE t AS SELECT 'first' AS a")
+  await database.branch(`${name}-kept`)
+}
+
+const bringBack = async (name: string): Promise<unknown> => {
+  await cluster.client(0).databases.delete(name)
+  return (await cluster.client(0).database(`${name}-kept`)).branch(name)
+}
+
+test('the key of a later owner ends when the rows of an earlier one return to the name', async () => {
+  const client = cluster.client(0)
+  await withBranch('passed')
+  await client.databases.delete('passed')
+  await client.databases.create('passed', { owner: 'second' })
+  const { key } = await client.keys.create({ databases: ['passed'] })
+  await bringBack('passed')
+  const read = async () => (await cluster.client(0, key).database('passed')).query('SELECT a FROM t')
+  await expect(read()).rejects.toMatchObject({ code: 'UNAUTHENTICATED' })
+})
+
+test('a database that has come back after its deletion keeps its key, and can return to its own past', async () => {
+  const client = cluster.client(0)
+  await withBranch('back')
+  const { key } = await client.keys.create({ databases: ['back'] })
+  await bringBack('back')
+  await (await client.database('back')).execute('DELETE FROM t')
+  await (await client.database('back-kept')).promote('back', { force: true })
+  expect((await (await cluster.client(0, key).database('back')).query('SELECT a FROM t')).values).toEqual([['first']])
+})
+
+test('a running import does not fill the database of the next owner', async () => {
+  const client = cluster.client(0)
+  await client.databases.create('late', { owner: 'first' })
+  const data = Buffer.from('CREATE TABLE t (a);')
+  const { transfer } = await cluster.ask(0, { op: 'import', database: 'late', format: 'sql', bytes: data.length })
+  await client.databases.delete('late')
+  const { database } = await client.databases.create('late', { owner: 'second' })
+  const finish = async (): Promise<void> => {
+    await cluster.ask(0, { op: 'writePart', transfer, at: 0, bytes: data })
+    while ((await cluster.ask(0, { op: 'transfer', transfer })).phase !== 'done');
+  }
+  await expect(finish()).rejects.toMatchObject({ code: 'CONFLICT' })
+  expect((await database.schema()).tables).toEqual([])
+})
+
 test('a replacement works while a node of its target is down', async () => {
   const client = cluster.client(0)
   const db = await client.database('short')

@@ -3,6 +3,8 @@ import type { SourceFacts } from '../plan.js'
 
 /** Describes the SQLite file that a `Source` has written. */
 export interface Fetched extends Pick<SourceFacts, 'settings' | 'foreignKeys' | 'beginsLife'> {
+  /** With `beginsLife`: the generation of the target's name that the data has come from. */
+  readonly resumes?: number | undefined
   /** Fields for the result of the job. */
   readonly report: Omit<Stage, 'phase'>
   /** Of a past state: its generation, or 0 if it is from another network. */
