@@ -111,6 +111,8 @@ export const testRollingUpgrade = ({ old, level }: Upgrade): void => {
   test(`with two of three nodes upgraded, the network stays at level ${level}`, async () => {
     for (const node of [0, 1]) await restart(node, NEW)
     expect(await levels()).toEqual([level, level, level])
+    const tooNew = { op: 'promote', database: 'busy', as: 'sleeper', force: true } as const
+    await expect(cluster.ask(0, tooNew)).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' })
   })
 
   test.each<Way>([
