@@ -10,6 +10,8 @@ import { type Interruption, SyncProxy } from './proxy.js'
 export const DATABASE = 'synced'
 /** The statuses after which an application should try again. */
 const PASSING = /status\W+50[234]/
+/** The end of the log of pages also cuts the downloads in progress. */
+export const PASSING_OR_CUT = /status\W+50[234]|IncompleteBody/
 
 /** An application with an embedded replica. */
 export interface Device {
@@ -95,19 +97,19 @@ export class Scene {
   }
 
   /** Syncs at any node or at the gateway, and judges the file each time. */
-  async sync(device: Device, goesOn = (): boolean => false): Promise<void> {
+  async sync(device: Device, goesOn = (): boolean => false, passing = PASSING): Promise<void> {
     this.#connect(device)
     do {
       const { acknowledged } = this.judge
-      await this.#patiently(() => device.client.sync())
+      await this.#patiently(() => device.client.sync(), passing)
       await this.judge.check(device.client, acknowledged)
     } while (goesOn())
   }
 
   /** A client syncs again and again during the work. */
-  async whileSyncing(work: () => Promise<unknown>): Promise<void> {
+  async whileSyncing(work: () => Promise<unknown>, passing = PASSING): Promise<void> {
     let isWorking = true
-    const syncing = this.sync(pick(this.chance, this.devices), () => isWorking)
+    const syncing = this.sync(pick(this.chance, this.devices), () => isWorking, passing)
     const working = work().finally(() => {
       isWorking = false
     })
@@ -143,10 +145,10 @@ export class Scene {
     proxy.target = pick(this.chance, [gateway, ...nodes.filter(({ running }) => running)]).url
   }
 
-  #patiently(call: () => Promise<unknown>): Promise<unknown> {
+  #patiently(call: () => Promise<unknown>, passing = PASSING): Promise<unknown> {
     const mayRetry = (error: unknown): boolean => {
       this.log.push(`  failed: ${error}`)
-      return PASSING.test(String(error))
+      return passing.test(String(error))
     }
     return eventually('the client succeeds', () => call().then(() => true), { mayRetry })
   }

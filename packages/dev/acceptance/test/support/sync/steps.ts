@@ -6,7 +6,7 @@ import { pick } from '../chance.js'
 import { heal } from '../features/faults.js'
 import { operatorToken } from '../operator.js'
 import { killAll, leaderOf, nodeAt, placedOn } from '../placement.js'
-import { type Device, DATABASE as database, type Scene } from './scene.js'
+import { type Device, DATABASE as database, PASSING_OR_CUT, type Scene } from './scene.js'
 import { sourceOf } from './source.js'
 
 type Step = (scene: Scene, device: Device) => Promise<unknown>
@@ -100,7 +100,7 @@ export const RARE_STEPS: Readonly<Record<string, Step>> = {
 /** Steps that take a moment. */
 export const CHEAP_STEPS: Readonly<Record<string, Step>> = {
   'a migration during syncs': migrate,
-  'VACUUM during syncs': (scene) => scene.whileSyncing(() => scene.execute('VACUUM')),
+  'VACUUM during syncs': (scene) => scene.whileSyncing(() => scene.execute('VACUUM'), PASSING_OR_CUT),
   'writes during syncs': (scene) =>
     scene.whileSyncing(async () => {
       for (let count = 0; count < 4; count += 1) await scene.write()
