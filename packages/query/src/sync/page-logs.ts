@@ -118,9 +118,10 @@ export class PageLogs {
   /** Saves a log, and runs a task before any request changes it again. It does nothing if the log is over. */
   save(name: string, task?: (log: PageLog) => Promise<void>): Promise<void> {
     return this.#mutex.run(name, async () => {
-      await this.#removeIfOver(name)
-      const log = this.#entries.get(name)?.log
-      if (log === undefined || log.generation === 0) return
+      // A coordinator that has stopped knows no record. The next process judges the log.
+      if (this.#components.coordinator.record(name) !== undefined) await this.#removeIfOver(name)
+      const { log, isDropped } = this.#entries.get(name) ?? {}
+      if (log === undefined || isDropped || log.generation === 0) return
       await log.save()
       await task?.(log)
     })
