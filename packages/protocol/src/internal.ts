@@ -4,6 +4,7 @@ export type { ValueFormat } from './encoding/json-rows.js'
 export { endOfString } from './encoding/parse-json.js'
 export {
   LIFE_END_LEVEL,
+  NARROW_POSITION_LEVEL,
   OLDEST_LEVEL,
   UNCOMPARED_LEVEL,
   UPGRADE_ADVICE,

@@ -8,7 +8,11 @@ import { liveQueryOf } from '../src/live/live-query.js'
 const planner = createSqlPlanner()
 const sql = 'SELECT id FROM t WHERE id > :after ORDER BY id'
 const queryOf = (fields: Partial<WatchOperation> = {}, history = 'first') =>
-  liveQueryOf({ op: 'watch', database: 'users', statement: { sql }, cursor: 'id', ...fields }, history, planner)
+  liveQueryOf(
+    { op: 'watch', database: 'users', statement: { sql }, cursor: 'id', ...fields },
+    { lineage: history, isNarrow: false, level: 7 },
+    planner,
+  )
 const rowsOf = (...ids: SqlValue[]) => ({ columns: ['id'], rows: ids.map((id) => [id]) })
 const refused = (code: string) => expect.objectContaining({ code })
 

@@ -86,7 +86,8 @@ export class LiveQueries {
     if (record === undefined) throw notFound(operation.database, 'a live query creates none; list shows what is there')
     // A shared run is checked only against the credential of its first request.
     if (narrow !== undefined) plannerWithin(planner, narrow).plan(operation.statement.sql)
-    const query = liveQueryOf(operation, lineageKeyOf(record), planner)
+    const setting = { lineage: lineageKeyOf(record), isNarrow: narrow !== undefined, level: coordinator.level }
+    const query = liveQueryOf(operation, setting, planner)
     const bytes = query.bytes + (context.request.credential?.length ?? 0)
     const holder = holderOf(context.principal)
     const leave = this.#streams.take(holder, Math.ceil(bytes / STREAM_BYTES))

@@ -7,6 +7,7 @@ import {
   type WatchChange,
   type WatchOperation,
 } from '@dbcluster/protocol'
+import { NARROW_POSITION_LEVEL } from '@dbcluster/protocol/internal'
 import type { SqlPlanner } from '@dbcluster/sql'
 import { cursorOf } from './cursor.js'
 
@@ -26,12 +27,25 @@ export interface LiveQuery {
   keyAfter(id: string): string
 }
 
+/** Where and for whom a live query runs. */
+interface Setting {
+  /** That of the database, from `lineageKeyOf`. */
+  readonly lineage: string
+  /** Whether the credential is a narrow token. */
+  readonly isNarrow: boolean
+  /** That of the network. */
+  readonly level: number
+}
+
 /**
  * Checks a request, and binds its cursor.
- * @param lineage the database's lineage, from `lineageKeyOf`
  * @throws DbClusterError `SQL_TOO_LARGE`; as {@link cursorOf} does
  */
-export const liveQueryOf = (operation: WatchOperation, lineage: string, planner: SqlPlanner): LiveQuery => {
+export const liveQueryOf = (
+  operation: WatchOperation,
+  { lineage, isNarrow, level }: Setting,
+  planner: SqlPlanner,
+): LiveQuery => {
   const { database, statement, consistency: requested = 'weak', lastEventId = '' } = operation
   const { sql, args } = statement
   // `none` becomes `weak`. A stale replica could miss the last write, and no later run would correct the result.
@@ -44,7 +58,8 @@ export const liveQueryOf = (operation: WatchOperation, lineage: string, planner:
     })
   }
   const cursor = operation.cursor === undefined ? undefined : cursorOf(operation, lineage, planner)
-  const base = hashOf(JSON.stringify([lineage, consistency, operation.cursor]), encoded)
+  // Some checks of a narrow token need the schema, so it shares no run of another kind of credential.
+  const base = hashOf(JSON.stringify([lineage, consistency, operation.cursor, isNarrow]), encoded)
   const keyAfter = (id: string): string => (cursor === undefined ? base : `${base} ${id}`)
   const bound = cursor?.args ?? args
   return {
@@ -60,7 +75,7 @@ export const liveQueryOf = (operation: WatchOperation, lineage: string, planner:
       json: 'arrays',
       peek: true,
       // The position of the result shows whether it holds until the next write.
-      since: '',
+      ...((!isNarrow || level >= NARROW_POSITION_LEVEL) && { since: '' }),
     },
   }
 }

@@ -11,7 +11,7 @@ const REST_MAX_MS = 1_000
 /** A query that uses the time runs again this long after its last run, also without a write. */
 const REFRESH_MS = 1_000
 
-type Rows = Required<ReadSince<WatchChange['result']>>
+type Rows = Partial<ReadSince<unknown>> & Pick<WatchChange, 'result'>
 
 /** One request that waits for another result. */
 export interface Waiter {
@@ -146,9 +146,12 @@ export class SharedQuery {
     const deadline = new Deadline(LIMITS.queryTimeoutMs)
     this.#deadline = deadline
     try {
-      const { position, result } = (await peek({ ...first.context, deadline }, read)).result as Rows
+      const answer = (await peek({ ...first.context, deadline }, read)).result
+      // Without a position, the query may use the time.
+      const { position, result } = (read.since === undefined ? { result: answer } : answer) as Rows
       const change = { id: idOf(result), result }
-      const until = position === withoutState(position) && { untilMs: performance.now() + REFRESH_MS }
+      const mayUseTime = position === undefined || position === withoutState(position)
+      const until = mayUseTime && { untilMs: performance.now() + REFRESH_MS }
       const last = { id: change.id, version, nextAtMs: nextAtMs(), ...until }
       this.#cancelRefresh()
       lastRuns.set(key, last)

@@ -75,7 +75,7 @@ export const handle = (node: QueryNode, context: RequestContext): Promise<Handle
   const { operation } = context.request
   const { scope, readersToo } = OPERATIONS[operation.op]
   const name = 'database' in operation ? internalName(principal.app, operation.database) : ''
-  const refusal = principal.narrow && narrowRefusal(operation)
+  const refusal = principal.narrow && narrowRefusal(operation, context.hops)
   if (refusal !== undefined) throw refusal
   if ('database' in operation) authorize(principal, readersToo === true ? 'read' : scope, operation.database)
   else authorize(principal, scope)

@@ -9,10 +9,12 @@ import {
 } from '@dbcluster/protocol'
 
 /** The error for an operation that is closed to narrow tokens. `plannerWithin` checks the statements of the others. */
-export const narrowRefusal = (operation: Operation): DbClusterError | undefined => {
+export const narrowRefusal = (operation: Operation, hops = 0): DbClusterError | undefined => {
   if (OPERATIONS[operation.op].narrow !== true) return forbidden(`use the operation ${operation.op}`)
   if ('foreignKeys' in operation && operation.foreignKeys === false) return forbidden('switch foreign keys off')
-  if (operation.op === 'query' && operation.since !== undefined) return forbidden('read the position of its database')
+  // The run of a live query is forwarded with `since`, but its client gets no position.
+  if (hops === 0 && operation.op === 'query' && operation.since !== undefined)
+    return forbidden('read the position of its database')
   return undefined
 }
 

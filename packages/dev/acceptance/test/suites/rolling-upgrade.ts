@@ -149,6 +149,13 @@ export const testRollingUpgrade = ({ old, level }: Upgrade): void => {
     expect(await all(databases.changes(BOTH))).toMatchObject([{ change: 'created' }, { change: 'created' }])
   })
 
+  test.each(NODES)('a narrow token follows a live query in the mixed network at node %i', async (node) => {
+    const { token } = await clientAt(0).tokens.create('busy', { rowsOnly: true })
+    await using client = createClient({ url: nodeAt(cluster, node).url, token })
+    const results = (await client.database('busy')).watch('SELECT count(*) > 0 FROM rows')
+    expect((await results.next()).value).toMatchObject({ values: [[1]] })
+  })
+
   test('today’s command works at the old node', () => useCommand(appProgram('cli'), 2))
 
   test('a node can go back after that, and with the last upgrade the level rises', async () => {
