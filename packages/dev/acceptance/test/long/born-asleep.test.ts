@@ -45,7 +45,7 @@ const dbcluster = (...args: readonly string[]) =>
 const awake = (): readonly string[] => [...new Set(cluster.rqliteds().map(({ database }) => database))]
 const pids = (): readonly number[] => cluster.nodes.flatMap(({ pid }) => processesBelow(pid)).map(({ pid }) => pid)
 
-test('a burst of sign-ups from an awake template starts no process', async () => {
+test('a burst of sign-ups from an awake template starts only the process that cleans the template', async () => {
   const seen = new Set(pids())
   const before = seen.size
   const watch = setInterval(() => {
@@ -56,7 +56,8 @@ test('a burst of sign-ups from an awake template starts no process', async () =>
   )
   const blank = cluster.ask(1, { op: 'create', database: 'blank', wake: false })
   const results = await Promise.all([...signUps, blank]).finally(() => clearInterval(watch))
-  expect([results, seen.size]).toMatchObject([Array(BURST + 1).fill({ created: true }), before])
+  expect(results).toMatchObject(Array(BURST + 1).fill({ created: true }))
+  expect(seen.size).toBeLessThanOrEqual(before + 1)
 })
 
 test.each<[string, (name: string) => Promise<unknown>]>([
