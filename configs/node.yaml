@@ -16,7 +16,9 @@ node:
   listen_addresses: ["/ip4/0.0.0.0/tcp/4001"]
   # Host name or IP address by which the other nodes reach this node. Default: the first listen
   # address that isn't loopback; 0.0.0.0 stands for this machine's first external IPv4 address.
-  # advertise_address: "10.0.0.1"
+  # This sample keeps the replicas on loopback, where the embedded rqlite may run. For nodes on several
+  # machines, set this machine's address, and run `dbcluster rqlite install`.
+  advertise_address: "127.0.0.1"
   # Maximum number of libp2p connections of gateways, SDK clients and commands. Members of the network do not count.
   max_connections: 50
 

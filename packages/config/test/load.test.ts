@@ -28,7 +28,8 @@ const PEER = '/ip4/10.0.0.1/tcp/4001/p2p/12D3KooWGRUVh9qwNnLLVJZqHyjHqkzH1vnTzU3
 describe('the sample files', () => {
   test('a node starts from its sample, with a warning for the placeholder', () => {
     const { config, warnings } = node(read('node.yaml'), { file: 'configs/node.yaml' })
-    expect(config).toEqual(node('').config)
+    // The embedded rqlite is refused beyond loopback, and the sample must start with it.
+    expect(config).toEqual(node('node: { advertise_address: 127.0.0.1 }').config)
     expect(warnings).toEqual([
       expect.stringMatching(/^configs\/node\.yaml:\d+:\d+: discovery\.bootstrap_peers\[0\]: the placeholder/),
     ])
