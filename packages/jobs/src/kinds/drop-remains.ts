@@ -1,19 +1,18 @@
 import type { DatabaseRecord, RowsResult } from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
 import { quoteIdentifier } from '@dbcluster/sql'
-import { FULL_TEXT_TABLES, mergeFullText } from '@dbcluster/sql/internal'
+import { FULL_TEXT_TABLES, mergeFullText, PURGE_PIN } from '@dbcluster/sql/internal'
 import { runOwn, type TargetComponents } from '../install/empty-target.js'
 
 /** The longest time that a request may have. `VACUUM` writes the whole database. */
 const STATEMENT_MS = 600_000
-const PIN = 'dbcluster_purge_'
 
 /** `VACUUM` gives new rowids to the rows of a table that has neither a key nor an index. This query has each such table, and one of its columns. */
 const UNPINNED = `SELECT t.name, (SELECT name FROM pragma_table_info(t.name) LIMIT 1) FROM pragma_table_list AS t
   WHERE t.schema = 'main' AND t.type = 'table' AND t.name NOT GLOB 'sqlite_*' AND t.name NOT GLOB '_dbcluster*'
   AND NOT EXISTS (SELECT 1 FROM pragma_table_info(t.name) WHERE pk) AND NOT EXISTS (SELECT 1 FROM pragma_index_list(t.name))`
 /** An interrupted purge may have left some. */
-const PINS = `SELECT name FROM sqlite_schema WHERE type = 'index' AND name GLOB '${PIN}*'`
+const PINS = `SELECT name FROM sqlite_schema WHERE type = 'index' AND name GLOB '${PURGE_PIN}*'`
 
 interface Purged {
   readonly database: string
@@ -46,7 +45,7 @@ export const dropRemains = async (
     // An empty index keeps the rowids, on which applications and full-text indexes may rely.
     for (const [at, row] of (await names(UNPINNED)).entries()) {
       const [table, column] = row.map(quoteIdentifier)
-      await run('execute', `CREATE INDEX ${PIN}${at} ON ${table} (${column}) WHERE 0`)
+      await run('execute', `CREATE INDEX ${PURGE_PIN}${at} ON ${table} (${column}) WHERE 0`)
     }
     signal.throwIfAborted()
     await run('execute', 'VACUUM')

@@ -1,6 +1,7 @@
 import { compareCanonical, howToChange } from '@dbcluster/metadata'
 import { type DatabaseRecord, DbClusterError, formatSize, splitInternalName } from '@dbcluster/protocol'
 import { HIDDEN_TABLES, isRead, KEYS_TABLE, type StatementPlan, type TemporaryChange } from '@dbcluster/sql'
+import { isPurgeStep } from '@dbcluster/sql/internal'
 import { KeyRoom } from './key-room.js'
 
 /*
@@ -126,7 +127,9 @@ export const databaseFull = (
 
 const mayGrow = ({ plan }: Limited): boolean => !isRead(plan) && plan.verb !== 'PRAGMA' && plan.verb !== 'VACUUM'
 
-const deletes = ({ plan }: Limited): boolean => plan.verb === 'DELETE' || plan.verb.startsWith('DROP')
+/** A purge completes a deletion, so it must work in a full database too. */
+const deletes = ({ plan }: Limited): boolean =>
+  plan.verb === 'DELETE' || plan.verb.startsWith('DROP') || isPurgeStep(plan.sql)
 
 /** Returns the size that these statements must not exceed. Updates and deletes get more room than inserts, so they work in a full database. */
 const ceilingOf = (statements: readonly Limited[], { limitBytes, allowedBytes }: SizeLimit): number | undefined => {

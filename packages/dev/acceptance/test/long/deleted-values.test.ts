@@ -37,6 +37,8 @@ const expectKept = async (database: string): Promise<void> => {
 test.each([0, 1, 2])('a purge of a sleeping database at node %i leaves no deleted value in a backup', async (node) => {
   const name = `purged-${node}`
   await makeAndDelete(name)
+  // One of them is beyond its size limit.
+  if (node === 1) await (await cluster.client(0).database(name)).changeSettings({ max_size: 16_384 })
   await hibernate(cluster, 0, name)
   await (await cluster.client(node).database(name)).purgeHistory()
   const files = readdirSync(store, { recursive: true, encoding: 'utf8' }).filter(
