@@ -134,6 +134,13 @@ test('a JWT opens the life that had its name when it was issued, or else the nex
   const decree = { ...recordOf('shop_acme').decree, generation: 4 }
   table.putDecree({ name: 'shop_acme', decree, established: true, atMs: clock.nowMs })
   await expect(accept(second[0])).rejects.toMatchObject(refusal('database_deleted'))
+
+  // A rebuilt network learns the end of the earlier life from the backup.
+  const ofLost = (iat: number): string => issue({ databases: ['lost'], iat })
+  const earlierEndMs = clock.nowMs - 5_000
+  table.putDecree({ name: 'shop_lost', decree: { ...recordOf('shop_lost').decree, earlierEndMs }, established: true })
+  await expect(accept(ofLost(earlierEndMs / 1_000 - 1))).rejects.toMatchObject(refusal('database_deleted'))
+  expect(await accept(ofLost(earlierEndMs / 1_000 + 1))).toMatchObject({ databases: ['lost'] })
 })
 
 test('a node that knows only an earlier database of the name lets no key of the later one in', async () => {

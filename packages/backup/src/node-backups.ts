@@ -251,6 +251,7 @@ const aboutOf = (record: DatabaseRecord, settings: SettingValues = {}): AboutCop
     generation: decree.generation,
     cluster_id: decree.clusterId,
     ...(life_id && { life_id }),
+    ...(record.lifeEnd && { earlier_end_ms: record.lifeEnd.atMs }),
     replication_factor: placement?.replicationFactor ?? decree.replicationFactor,
     foreign_keys: decree.foreignKeys,
     rqlite_major: decree.rqliteMajor,

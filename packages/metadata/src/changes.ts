@@ -40,7 +40,7 @@ export const withDecree = (record: DatabaseRecord | undefined, actor: string, ch
   const { decree, established, deleted = false } = change
   if (record === undefined) {
     const clock = incrementClock(EMPTY_CLOCK, actor)
-    return withFirstSettings({ kind: 'database', name: change.name, decree, established, deleted, replicas: {}, clock })
+    return withDecreed({ kind: 'database', name: change.name, decree, established, deleted, replicas: {}, clock })
   }
   const sameCluster = record.decree.clusterId === decree.clusterId
   const placement = sameCluster && record.placement !== undefined ? { placement: record.placement } : {}
@@ -48,7 +48,14 @@ export const withDecree = (record: DatabaseRecord | undefined, actor: string, ch
   if (changed === record) return record
   const endsLife = established && decree.origin === undefined && inheritedOrigin(record) !== undefined
   const isLater = decree.generation > record.decree.generation
-  return withFirstSettings(withLifeEnd(changed, record, endsLife && isLater ? change.atMs : undefined))
+  return withDecreed(withLifeEnd(changed, record, endsLife && isLater ? change.atMs : undefined))
+}
+
+/** Takes over what an established decree brings from elsewhere, so that it outlasts this generation. */
+const withDecreed = (record: DatabaseRecord): DatabaseRecord => {
+  const { earlierEndMs: atMs } = record.decree
+  const isFirstEnd = atMs !== undefined && record.established && record.lifeEnd === undefined
+  return withFirstSettings(isFirstEnd ? { ...record, lifeEnd: { generation: 0, atMs } } : record)
 }
 
 const withLifeEnd = (changed: DatabaseRecord, { decree }: DatabaseRecord, atMs: number | undefined): DatabaseRecord =>

@@ -48,7 +48,7 @@ export const templatesOf = (
     if (database === undefined || templates.some((one) => one.database === database)) break
     const found = find(database)
     // Without a generation, the template is the first life whose end the nodes have recorded.
-    const generation: number | undefined = templateGenerationOf(at) ?? found?.lifeEnd?.generation
+    const generation: number | undefined = templateGenerationOf(at) ?? (found?.lifeEnd?.generation || undefined)
     at = found && (generation === undefined || isOfLife(found, { generation })) ? found : undefined
     templates.push({ database, record: at })
   }

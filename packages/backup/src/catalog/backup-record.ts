@@ -27,6 +27,8 @@ export const BackupRecordSchema = Type.Object({
   cluster_id: Type.String(),
   /** The id of the life that this generation belongs to. Absent: it is unknown. */
   life_id: Type.Optional(Type.String()),
+  /** When the last earlier life of the name has ended. Absent: none is known. */
+  earlier_end_ms: Type.Optional(Type.Integer()),
   /** RFC 3339. */
   taken_at: Type.String(),
   /** The awake period after which the database slept when it was copied; absent: it was awake, or had never been. */
@@ -55,6 +57,8 @@ export const BackupRecordSchema = Type.Object({
 interface InternalFields {
   /** @internal */
   life_id?: string
+  /** @internal */
+  earlier_end_ms?: number
   /** @internal */
   last_write?: LastWrite
   /** @internal */

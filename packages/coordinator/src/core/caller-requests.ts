@@ -94,6 +94,7 @@ export interface CallerRequests {
           | 'stamp'
           | 'template'
           | 'templateGeneration'
+          | 'earlierEndMs'
           | 'branchPoint'
           | 'branchPoints'
           | 'owners'

@@ -28,6 +28,7 @@ import type { JobContext, Stage, StartJob } from '../work.js'
 import { nextBranchPoints } from './branch-point.js'
 import { checkUnreserved, type UnreservedComponents } from './check-unreserved.js'
 import { hasTables, runOwn, seedDatabase, seedIfEmpty } from './empty-target.js'
+import { lifeIn } from './other-life.js'
 import { awaitDecision, INSTALLED, seedOf } from './outcome.js'
 import { type InstallPlan, type InstallRequest, planInstall, type Situation } from './plan.js'
 import { type SeedSchema, type SeedSchemaComponents, seedSchema } from './seed-schema.js'
@@ -132,8 +133,7 @@ export class Install {
     intend: (notes: readonly string[]) => Promise<void>,
   ): Promise<readonly string[]> {
     const { backups, coordinator, replicas } = this.#node
-    const { seed, file, computedIndexes = [] } = fetched
-    const { signal } = job
+    const [{ seed, file, computedIndexes = [] }, { signal }] = [fetched, job]
     const [usedBytes, bytes] = await Promise.all([usedBytesOf(file), replicas.seeds.bytes(seed)])
     await this.#checkUnreserved()
     const ahead = await this.#jobsAhead(job.id)
@@ -153,7 +153,7 @@ export class Install {
       ...(Object.keys(first).length > 0 && { settings: first }),
       ...(this.#request.signUp && { signUp: this.#request.signUp }),
       ...(fetched.isChecked && { isChecked: true }),
-      ...(fetched.beginsLife && { beginsLife: true }),
+      ...lifeIn(fetched, coordinator.level),
       ...(this.#request.wake === false && settings.hibernation_timeout !== 0 && { wake: false }),
     }
     signal.throwIfAborted()

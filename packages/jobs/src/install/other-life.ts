@@ -4,13 +4,14 @@
  */
 import { backupsOf, isRestoredFrom, type KeyListComponents, type StoreComponents } from '@dbcluster/admin'
 import type { Backup } from '@dbcluster/backup'
+import type { CallerRequest } from '@dbcluster/coordinator'
 import { branchPointsOf } from '@dbcluster/metadata/internal'
 import { type DatabaseRecord, DbClusterError, internalName, splitInternalName } from '@dbcluster/protocol'
-import { isOfLife, type LifeMark } from '@dbcluster/protocol/internal'
+import { isOfLife, LIFE_END_LEVEL, type LifeMark } from '@dbcluster/protocol/internal'
 import type { RequestContext } from '@dbcluster/replica'
 import { isKnownEmpty, type TargetComponents } from './empty-target.js'
 import { endEarlierKeys } from './ended-keys.js'
-import type { Source } from './sources/source.js'
+import type { Fetched, Source } from './sources/source.js'
 
 /** Where an install takes its data, and where it puts them. */
 interface Move {
@@ -23,7 +24,7 @@ interface Move {
 }
 
 /** A life of this network, or the last life of a name in another one. */
-type PastLife = LifeMark | { readonly network: string }
+type PastLife = LifeMark | { readonly network: string; readonly earlierEndMs?: number | undefined }
 
 const NEW_LIFE =
   'the data is not from the database that had this name, so the keys and tokens of that one have ended: make new ones'
@@ -51,8 +52,15 @@ export const withinLife =
     const notes = target && { notes: [...(fetched.report.notes ?? []), NEW_LIFE] }
     const resumes = 'generation' in life ? life.generation : undefined
     if (resumes !== undefined) await endEarlierKeys(node, context.principal, { database: move.as, resumes })
-    return { ...fetched, beginsLife: true, resumes, report: { ...fetched.report, ...notes } }
+    const earlierEndMs = 'network' in life ? life.earlierEndMs : undefined
+    return { ...fetched, beginsLife: true, resumes, earlierEndMs, report: { ...fetched.report, ...notes } }
   }
+
+/** What the coordinator needs to know of the life that a file begins. @param level that of the network */
+export const lifeIn = ({ beginsLife, earlierEndMs }: Fetched, level: number): Partial<CallerRequest<'seed'>> => ({
+  ...(beginsLife && { beginsLife }),
+  ...(earlierEndMs && level >= LIFE_END_LEVEL && { earlierEndMs }),
+})
 
 /** The life of the target's name that the data has come from, if any. */
 const lifeOfTarget = ({ database, as, past }: Move, source: DatabaseRecord | undefined): PastLife | undefined => {
@@ -93,7 +101,8 @@ export const lifeOfBackup = async (
   const last = all.at(-1) ?? backup
   // Only a set-back of the disks gives a generation out again, and it raises the recovery.
   const isLast = last.generation === generation && last.note?.position?.recovery === backup.note?.position?.recovery
-  if (isLast || (await idOf(backup)) === (await idOf(last))) return { network }
+  if (isLast || (await idOf(backup)) === (await idOf(last)))
+    return { network, earlierEndMs: (await backups.catalog().read(backup, signal)).earlier_end_ms }
   throw new DbClusterError(
     'CONFLICT',
     `this state is not known to be of the last database named ${database} in the network ${network}, so it may be another customer's`,

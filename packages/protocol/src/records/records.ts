@@ -56,6 +56,8 @@ export const DecreeSchema = Type.Object(
     origin: Type.Optional(Type.Integer({ minimum: 1 })),
     /** Level 6. The cluster id of the generation `origin`. */
     originId: Type.Optional(Hex128),
+    /** Level 7, of a restore from another network. When the last earlier life of the name has ended there. */
+    earlierEndMs: Type.Optional(TimestampSchema),
     /** The settings that the database has from its first moment. */
     settings: Type.Optional(SettingValuesSchema),
     /** The generation that lived when this one was proposed. */
@@ -245,8 +247,8 @@ export const DatabaseRecordSchema = Type.Object(
         closed,
       ),
     ),
-    /** Level 7. The last generation with which a life has ended, and the time. It shows which life a JWT is for. */
-    lifeEnd: Type.Optional(Type.Object({ generation: Type.Integer({ minimum: 1 }), atMs: TimestampSchema }, closed)),
+    /** Level 7. The last generation with which a life has ended, or 0 in another network, and the time. It shows which life a JWT is for. */
+    lifeEnd: Type.Optional(Type.Object({ generation: Type.Integer({ minimum: 0 }), atMs: TimestampSchema }, closed)),
     /** Absent until the schema differs from that of the decree. */
     schema: Type.Optional(StampRecordSchema),
     /** Absent until an embedded replica first syncs. */

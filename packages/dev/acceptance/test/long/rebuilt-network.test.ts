@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { eventually, LAST_NODE, ofAnySize, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { JWT_SECRET, token } from '../suites/credentials.js'
 import { runCommand } from '../support/command.js'
 import { documentedCommands } from '../support/documented-commands.js'
 import { hasImage, now } from '../support/history/moments.js'
@@ -37,17 +38,19 @@ const storedNetworks = async (): Promise<string> => {
 }
 
 test('all nodes are destroyed, and a new network has every key and every row, by the words of docs/backups.md', async () => {
-  cluster = await startTestCluster(ofAnySize({ sets }))
+  cluster = await startTestCluster(ofAnySize({ sets, jwtSecret: JWT_SECRET }))
   const names = Array.from({ length: DATABASES }, (_, at) => `users-${at}`)
   for (const [at, name] of names.entries()) await makeRowsSoon(cluster, name, [at, at + 100])
   await makeRows(cluster, 'gone', [1])
   await cluster.ask(0, { op: 'delete', database: 'gone' })
   // The name of this one gets a second owner. In the new network, that database is the first of its name again.
   const keyForUsers = async (of: TestCluster) => (await of.client(0).keys.create({ database: 'users-0' })).key
-  const ofFirstOwner = await keyForUsers(cluster)
+  const jwtOf = (iat: number): string =>
+    token({ app: 'demo', scope: 'read', databases: ['users-0'], iat, exp: iat + 3_600 })
+  const [ofFirstOwner, firstJwt] = [await keyForUsers(cluster), jwtOf(Math.floor(Date.now() / 1_000))]
   await cluster.ask(0, { op: 'delete', database: 'users-0' })
   await makeRowsSoon(cluster, 'users-0', [0, 100])
-  const ofSecondOwner = await keyForUsers(cluster)
+  const [ofSecondOwner, secondJwt] = [await keyForUsers(cluster), jwtOf(Math.ceil(Date.now() / 1_000))]
   const [key, revoked] = (
     await Promise.all([1, 2].map(() => run(cluster as TestCluster, ['keys', 'create', '--app', 'demo'])))
   ).map((output) => output.trim())
@@ -74,7 +77,7 @@ test('all nodes are destroyed, and a new network has every key and every row, by
   })
   await cluster.stop()
 
-  cluster = await startTestCluster(ofAnySize({ sets }))
+  cluster = await startTestCluster(ofAnySize({ sets, jwtSecret: JWT_SECRET }))
   // An application that is back before the restore creates its database, without tables.
   await eventually('it is created', () => cluster?.ask(0, { op: 'open', database: 'users-1' }))
   const commands = documentedCommands('backups.md', 'After the loss of all nodes', {
@@ -93,6 +96,7 @@ test('all nodes are destroyed, and a new network has every key and every row, by
   expect(await statusOf(revoked)).toBe(401)
   await eventually('the key of a database opens it again', async () => (await statusOf(ofSecondOwner)) === 200)
   expect(await statusOf(ofFirstOwner)).toBe(401)
+  expect([await statusOf(firstJwt), await statusOf(secondJwt)]).toEqual([401, 200])
 
   // Once more: nothing is made twice.
   expect(await run(cluster, commands[0] ?? [])).toContain('users-0: is restored already')

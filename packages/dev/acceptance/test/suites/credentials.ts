@@ -10,7 +10,7 @@ export const JWT_SECRET = 'a secret of these tests, long enough for HS256'
 const encode = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('base64url')
 
 /** A token by RFC 7519, made by hand. */
-const token = (claims: Readonly<Record<string, unknown>>, secret = JWT_SECRET): string => {
+export const token = (claims: Readonly<Record<string, unknown>>, secret = JWT_SECRET): string => {
   const signed = `${encode({ alg: 'HS256', typ: 'JWT' })}.${encode(claims)}`
   return `${signed}.${createHmac('sha256', secret).update(signed).digest('base64url')}`
 }

@@ -5,6 +5,8 @@ import type { SourceFacts } from '../plan.js'
 export interface Fetched extends Pick<SourceFacts, 'settings' | 'foreignKeys' | 'beginsLife'> {
   /** With `beginsLife`: the generation of the target's name that the data has come from. */
   readonly resumes?: number | undefined
+  /** Of a database from another network: JWTs from before this time are those of an earlier owner of its name. */
+  readonly earlierEndMs?: number | undefined
   /** Fields for the result of the job. */
   readonly report: Omit<Stage, 'phase'>
   /** Of a past state: its generation, or 0 if it is from another network. */

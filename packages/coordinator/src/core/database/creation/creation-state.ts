@@ -20,6 +20,7 @@ export interface Caller {
     | 'stamp'
     | 'template'
     | 'templateGeneration'
+    | 'earlierEndMs'
     | 'branchPoint'
     | 'branchPoints'
     | 'owners'
