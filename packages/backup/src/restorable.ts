@@ -1,4 +1,5 @@
 import type { BackupInfo } from '@dbcluster/protocol'
+import { setBacksOf } from '@dbcluster/protocol/internal'
 import { byGeneration, inOrder, type Standing, standingOf } from './catalog/copy-order.js'
 import type { Backup } from './catalog/listing.js'
 
@@ -60,6 +61,9 @@ export const isSameGeneration = (a: Restorable, b: Restorable | undefined): bool
 
 /** Whether its database was deleted or replaced at its time. */
 export const hasEnded = ({ stored }: Restorable): boolean => stored?.isFinal ?? true
+
+/** How many set-backs its lineage follows. */
+export const setBacksIn = ({ info }: Restorable): number => setBacksOf(info.position?.recovery)
 
 /** Milliseconds since 1970. */
 export const takenAtMs = ({ info }: Restorable): number => Date.parse(info.taken_at)

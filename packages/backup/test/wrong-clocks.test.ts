@@ -171,6 +171,17 @@ describe('a name that is used again beside a wrong clock', () => {
     expect((await world.net.restore(second.atMs))?.notes).toEqual(expect.arrayContaining(WRONG_CLOCK))
   })
 
+  test('says so too if the first segment of the deleted database has no certain time', async () => {
+    const { net } = world
+    shift(2, -HOUR_MS)
+    write()
+    net.delete()
+    const { atMs } = write()
+    for (const id of [0, 1, 2]) net.start(id)
+    for (const _ of [1, 2]) await net.pass(2 * HOUR_MS)
+    expect((await net.restore(atMs))?.notes).toEqual(expect.arrayContaining(WRONG_CLOCK))
+  })
+
   test.each<[string, () => unknown]>([
     ['created again', () => [world.net.delete(), write()]],
     ['replaced', () => world.net.replace(77)],

@@ -1,6 +1,6 @@
 import { SET_BACK_STEP, setBacksOf } from '@dbcluster/protocol/internal'
 import { SPREAD_MAX_MS } from '../../catalog/set-backs.js'
-import { hasEnded, isSameGeneration, type Restorable, takenAtMs } from '../../restorable.js'
+import { hasEnded, isSameGeneration, type Restorable, setBacksIn, takenAtMs } from '../../restorable.js'
 import { SEED_INDEX } from '../segment-name.js'
 import { CLOCKS_APART_MS } from './doubtful-times.js'
 import { beginningOf, gapAfterSeed, hasTableInHistory, lastSeenMs } from './generations.js'
@@ -54,11 +54,13 @@ export const beforeFirstCopy = async (planning: Planning, search: Search): Promi
   return atMs < (isTimely ? endedMs : await servedUntilMs(planning, previous)) ? { notes } : { start, notes }
 }
 
-/** The time of the last segment of a copy's timeline; 0 without one. Unlike the time of a copy, it is never a late guess. */
-const servedUntilMs = async (planning: Planning, { stored, info }: Restorable): Promise<number> => {
+/** The time of the last segment of a copy's timeline; 0 without one. A first segment may have a late guess, so the end limits it. */
+const servedUntilMs = async (planning: Planning, copy: Restorable): Promise<number> => {
+  const { stored, info } = copy
   const key = { network: stored?.network ?? planning.network, generation: info.generation }
   const timeline = timelineOf(planning, { ...key, recovery: info.position?.recovery ?? 0 })
-  return (timeline && (await planning.store.last(timeline, planning.signal)))?.throughMs ?? 0
+  const segment = timeline && (await planning.store.last(timeline, planning.signal))
+  return Math.min(segment?.throughMs ?? 0, hasEnded(copy) ? takenAtMs(copy) : Number.POSITIVE_INFINITY)
 }
 
 /** @param copy the first one of the next generation @returns its start if it had begun by the time, or else how early it may have begun */
@@ -85,7 +87,10 @@ const startOf = async (
   const index = began.index - 1
   const hasBeginning = index === 0 || (index === SEED_INDEX && copy.info.position?.index === SEED_INDEX)
   if (hasBeginning) return began.timeMs <= atMs ? { start: { copy, key, index, timeMs: began.timeMs } } : began
-  const gap = (await gapAfterSeed(planning, timeline)) ?? { fromMs: began.timeMs - 1, toMs: takenAtMs(copy) }
+  // The entries that the store lacks may be from any time after the end of the previous generation.
+  const isOver = previous !== undefined && hasEnded(previous) && previous.info.generation < copy.info.generation
+  const fromMs = Math.min(began.timeMs - 1, isOver ? takenAtMs(previous) : began.timeMs)
+  const gap = (await gapAfterSeed(planning, timeline)) ?? { fromMs, toMs: takenAtMs(copy) }
   if (gap.fromMs < atMs && gap.toMs > planning.keptSinceMs) throw inGap(planning, gap)
   return undefined
 }
@@ -97,8 +102,6 @@ const firstCopyOfNext = ({ copies, previous, atMs }: Search): Restorable | undef
     .find((one) => one.info.empty !== true && takenAtMs(one) > atMs && !isSameGeneration(one, previous))
   return next && copies.find((one) => isSameGeneration(one, next) && setBacksIn(one) === setBacksIn(next))
 }
-
-const setBacksIn = ({ info }: Restorable): number => setBacksOf(info.position?.recovery)
 
 /** A later generation with a table that may have begun by the time, and of which the store has only segments. */
 export const uncopiedGeneration = async (

@@ -2,6 +2,7 @@ import { chooseBackup } from '@dbcluster/protocol'
 import { SPREAD_MAX_MS } from '../../catalog/set-backs.js'
 import { hasEnded, isSameGeneration, type Restorable, takenAtMs } from '../../restorable.js'
 import { isSameTimeline, lastWriteIn, recordsOf } from './chain.js'
+import { withContinuedCopies } from './continued-copies.js'
 import { hasTableInHistory } from './generations.js'
 import { beforeFirstCopy, uncopiedGeneration } from './next-generation.js'
 import {
@@ -25,7 +26,7 @@ import {
  */
 export const planAt = async (planning: Planning): Promise<RestorePlan | undefined> => {
   const { atMs = Number.POSITIVE_INFINITY } = planning
-  const copies = await withoutEmpty(planning)
+  const copies = withContinuedCopies(await withoutEmpty(planning))
   const copy = chooseCopy(copies, atMs)
   if (copy !== undefined && takenAtMs(copy) === atMs) return { copy, timeMs: atMs, notes: [] }
   const { start, notes } = await beforeFirstCopy(planning, { copies, previous: copy, atMs })
@@ -81,7 +82,7 @@ const fromCopy = async (planning: Planning, copy: Restorable, atMs: number): Pro
   const written = lastWriteIn(chain)
   if (written === undefined || written.last <= position.index || takenAtMs(copy) - written.throughMs < SPREAD_MAX_MS)
     return plan
-  // No majority can say any more which of the two happened.
+  // A replica is missing, so no node can say which of the two happened.
   const note = `this is the state of ${timeOf(written.throughMs)}. The last copy of ${nameOf(planning)} is behind it: its node was away, or the disks were set back`
   return { ...plan, timeMs: written.throughMs, notes: [note] }
 }

@@ -265,8 +265,9 @@ export class LogTail {
       read.isComplete && (read.isLeader || (read.isAsleep && (await source.confirmAsleep(database)) === last))
     // A write that was acknowledged before an entry was appended has a lower index than that entry.
     const sureMs = records.findLast((one) => one.notBeforeMs === undefined)?.appendedAtMs
-    // The first segment needs a time, even if a wrong clock has dated all its writes.
-    const firstMs = cursor.throughMs === 0 ? records.at(-1)?.appendedAtMs : undefined
+    // The first segment needs a time, even if a wrong clock has dated all its writes. The earliest one keeps its promise.
+    const { appendedAtMs, notBeforeMs } = records.at(-1) ?? {}
+    const firstMs = cursor.throughMs === 0 ? (doubtMs === 0 && notBeforeMs) || appendedAtMs : undefined
     const latestMs = hasAll ? beforeMs : (sureMs ?? firstMs)
     // The time of a segment is a promise, so it must hold by each clock that may be right.
     const throughMs = latestMs && doubtMs > 0 ? Math.max(latestMs - doubtMs, cursor.throughMs) : latestMs
