@@ -7,6 +7,7 @@ import { HISTORY_FILL_PROTOCOL } from '@dbcluster/protocol/internal'
 import { checkFreeSpace, type QueryService } from '@dbcluster/query'
 import type { RemovedReplicas, ReplicaLogs, RqliteBinary } from '@dbcluster/rqlite'
 import { readSecretFile } from '@dbcluster/runtime'
+import { shareLogEnds } from './log-ends.js'
 
 /** A node responds when it has stored its own segment of those databases. */
 const REPORT_WITHIN_MS = 5_000
@@ -32,6 +33,7 @@ export const openBackups = async ({ node, backup }: NodeConfig, parts: Parts): P
       copyWhole: (name, how) => query().copyWhole(name, how),
       confirm: (name) => query().confirmPosition(name),
       dataVersionOf: (name) => query().dataVersionHere(name),
+      logEndsOf: shareLogEnds(parts),
       isUp: (peerId) => network.health(peerId).state === 'healthy',
       checkRoom: checkFreeSpace,
       readSecretFile,

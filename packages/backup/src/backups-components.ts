@@ -1,6 +1,7 @@
 import type { CopyPosition, Logger, StoreRequests } from '@dbcluster/protocol'
 import type { BackupClock } from './backup-clock.js'
 import type { AboutCopy } from './catalog/backup-record.js'
+import type { LogEnd } from './catalog/log-ends.js'
 import type { LifeState } from './catalog/retention.js'
 import type { SetBacksStatus } from './catalog/set-backs.js'
 import type { HistoryConfig } from './history/write/components.js'
@@ -69,6 +70,8 @@ export interface BackupsComponents {
    * Without it, a node does not notice that a database was set back to before its backups. @internal
    */
   confirm?(database: string): Promise<CopyPosition | undefined>
+  /** For each member of the roster, where its log of an ended cluster ends. Without it, such a log that was set back passes for a stale one. @internal */
+  logEndsOf?(clusterId: string, signal: AbortSignal): Promise<readonly LogEnd[]>
   /** The data version of the replica on this node. Without it and a history, two states at one position pass for the same. @internal */
   dataVersionOf?(database: string): Promise<number | undefined>
   /** Opens a copy and checks it. @throws DbClusterError `FILE_INVALID` when it is damaged */

@@ -9,6 +9,7 @@ import type { BackupRecord } from './catalog/backup-record.js'
 import { cleanCatalog } from './catalog/clean-catalog.js'
 import { backupsInOrder } from './catalog/copy-order.js'
 import type { Backup } from './catalog/listing.js'
+import { KEEP_LAST_MS } from './catalog/retention.js'
 import { SetBacks } from './catalog/set-backs.js'
 import { SyncMarks } from './catalog/sync-marks.js'
 import { type CheckOptions, checkBackups, type Damage } from './check-backups.js'
@@ -28,12 +29,10 @@ import { type Meter, meteredStore } from './store/metered-store.js'
 import { notAMember } from './store/store-errors.js'
 import { planRound } from './tasks/cleaning-round.js'
 import { Copier, replicaMayLack } from './tasks/copier.js'
+import { KnownRecords } from './tasks/known-records.js'
 import { type PurgeOptions, purgeDatabase } from './tasks/purge.js'
 import { Recheck } from './tasks/recheck.js'
 import { startUpkeep } from './tasks/upkeep.js'
-
-/** How long the last backup of a database that was deleted or replaced is kept at least. */
-const KEEP_LAST_MS = 7 * 86_400_000
 
 /** The backups that a node makes, and those that it finds. */
 export class Backups {
@@ -44,6 +43,7 @@ export class Backups {
   readonly #copier: Copier
   readonly #setBacks: SetBacks
   readonly #recheck: Recheck
+  readonly #records: KnownRecords
   readonly #firstImages: FirstImages
   readonly #history: NodeHistory
   readonly #writer: HistoryWriter | undefined
@@ -64,6 +64,7 @@ export class Backups {
     this.#init = init
     this.#retention = { keepMs: init.keepMs, keepEndedMs: Math.max(init.keepMs, KEEP_LAST_MS) }
     this.#components = components
+    this.#records = new KnownRecords(components)
     this.#knownStore = init.store instanceof KnownStore ? init.store : undefined
     this.networks = new NetworkBackups(init.store, { own: () => components.network(), nowMs: components.nowMs })
     const catalog = (): BackupCatalog => this.catalog()
@@ -179,7 +180,8 @@ export class Backups {
 
   /** The copies in quarantine that no purge has covered, with their positions in the store. @throws DbClusterError `BACKUP_STORE_FAILED` */
   async unpurged(database: string, copies: readonly BackupInfo[], signal: AbortSignal): Promise<readonly BackupInfo[]> {
-    return copies.length === 0 ? copies : unpurgedCopies(this.catalog(), { database, copies }, signal)
+    if (copies.length === 0) return copies
+    return unpurgedCopies({ catalog: this.catalog(), setBacks: this.#setBacks }, { database, copies }, signal)
   }
 
   /**
@@ -192,18 +194,18 @@ export class Backups {
 
   /** The same; with `through`, only of generations that have ended. */
   async purge(database: string, options: PurgeOptions): Promise<Purged> {
-    const parts = { ...this.#components, ...this.#history, catalog: this.catalog(), copier: this.#copier }
+    const own = { catalog: this.catalog(), copier: this.#copier, setBacks: this.#setBacks }
+    const parts = { ...this.#components, ...this.#history, ...own }
     await this.#firstImages.drop(database, options.through)
     return purgeDatabase(parts, database, options).finally(() => this.#writer?.recheck({ database }))
   }
 
   /** Deletes the backups and segments of this network that are too old, and finds last backups that have gone. Several nodes may do it at once. */
   async deleteExpired(signal: AbortSignal): Promise<void> {
-    const { nowMs, stateOf, generationOf } = this.#components
     const catalog = this.catalog()
     const round = await planRound(catalog, this.#components, signal)
     await this.#recheck.presence('awake', signal, round)
-    const cleaning = { ...round, ...this.#retention, nowMs: nowMs(), stateOf, generationOf, signal }
+    const cleaning = { ...round, ...this.#retention, ...this.#records.at(round.reachedMs), signal }
     await cleanCatalog(catalog, cleaning).finally(() => this.#history.clean(cleaning))
     await eraseExpired(catalog, this.#components, signal)
   }

@@ -1,9 +1,15 @@
 import type { BackupInfo } from '@dbcluster/protocol'
 import type { BackupCatalog } from './catalog/backup-catalog.js'
-import { backupsInOrder, groupsOf } from './catalog/copy-order.js'
-import type { Backup } from './catalog/listing.js'
+import { backupsInOrder, comparePositions, groupsOf } from './catalog/copy-order.js'
+import type { Backup, Listing } from './catalog/listing.js'
 import { isPurged, lastPurgeOf } from './catalog/purge-mark.js'
+import type { SetBacks } from './catalog/set-backs.js'
 import { unlessDamaged } from './store/store-errors.js'
+
+interface Comparing {
+  readonly catalog: BackupCatalog
+  readonly setBacks: SetBacks
+}
 
 /** A database without tables has one page, which is smaller than this when it is compressed. */
 const EMPTY_MAX_BYTES = 512
@@ -28,17 +34,39 @@ export const findBackups = async (
 
 /** The copies in quarantine that no purge has covered, with their positions as the store counts them. */
 export const unpurgedCopies = async (
-  catalog: BackupCatalog,
+  { catalog, setBacks }: Comparing,
   { database, copies }: { readonly database: string; readonly copies: readonly BackupInfo[] },
   signal: AbortSignal,
 ): Promise<readonly BackupInfo[]> => {
-  const mark = lastPurgeOf((await catalog.listing(database, signal)).purges)
+  const listing = await catalog.listing(database, signal)
+  await reviewLast({ catalog, setBacks }, { database, copies, listing }, signal)
+  const mark = lastPurgeOf(listing.purges)
   const placed = copies.map((copy) => {
     const { generation, position } = copy
     const stored = position && catalog.setBackMarks.storedPosition({ database, generation }, position)
     return stored?.recovery === position?.recovery ? copy : { ...copy, ...(stored && { position: stored }) }
   })
   return placed.filter((copy) => !isPurged({ ...copy, takenAtMs: Date.parse(copy.taken_at) }, mark))
+}
+
+/** A restore can follow a deletion before any node has compared the replicas with the store. */
+const reviewLast = async (
+  { catalog, setBacks }: Comparing,
+  found: { readonly database: string; readonly copies: readonly BackupInfo[]; readonly listing: Listing },
+  signal: AbortSignal,
+): Promise<void> => {
+  const { database, copies, listing } = found
+  const generation = Math.max(...copies.map((copy) => copy.generation))
+  const positions = copies.flatMap((copy) => (copy.generation === generation && copy.position) || [])
+  const best = positions.sort(comparePositions).at(-1)
+  if (best === undefined) return
+  const own = catalog.setBackMarks.storedPosition({ database, generation }, best)
+  const isAhead = (one: Backup): boolean =>
+    one.generation === generation && comparePositions(one.note?.position ?? own, own) > 0
+  const clusterId = (await catalog.lastOwn(listing.backups.filter(isAhead), signal))?.record?.cluster_id
+  if (clusterId === undefined) return
+  const log = { database, generation, clusterId, recovery: own.recovery }
+  await setBacks.reviewEnded(log, { listing, applied: own.index }, signal)
 }
 
 /** Generations of different networks cannot be compared. The network with the latest backup comes last. */

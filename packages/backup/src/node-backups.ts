@@ -88,6 +88,8 @@ export interface NodeBackupsComponents extends StoreComponents, Pick<BackupsComp
   /** @internal */
   readonly dataVersionOf?: BackupsComponents['dataVersionOf']
   /** @internal */
+  readonly logEndsOf?: BackupsComponents['logEndsOf']
+  /** @internal */
   readonly clock?: BackupsComponents['clock']
   /**
    * Copies a database. Resolves to undefined if the replica on this node may lack something. With `asImage`, the copy of an awake
@@ -178,6 +180,7 @@ export const createNodeBackups = async (
       checkRoom,
       ...(confirm && { confirm }),
       ...(dataVersionOf && { dataVersionOf }),
+      ...(components.logEndsOf && { logEndsOf: components.logEndsOf }),
       stateOf: (database, generation) => {
         const record = coordinator.record(database)
         if (record === undefined || record.decree.generation < generation) return 'unknown'

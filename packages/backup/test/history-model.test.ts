@@ -15,7 +15,12 @@ test('a restore after the end of the history names no time before the writes tha
 test('followers that had no report since a recovery store the last writes of a deleted database', () =>
   playHistoryModel(997, 1))
 
+test('a guessed time of a deleted database does not hide that the next one may have begun', () =>
+  playHistoryModel(393, 1))
+
 test.each([
+  ['a replaced database that only lacks a read does not pass for its successor', 56],
+  ['a successor with a cut log has a gap from its first image on, if the set-back is found late', 578],
   ['a database that is replaced right after it gives no abandoned state without a note', 33],
   ['a new lineage gets its image at once, although the followers have not listed the store', 340],
   ['a log that still has its first entry does not pass for the abandoned time', 301],

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { cleanCatalog } from '../src/catalog/clean-catalog.js'
 import { WHOLE_ROUND } from '../src/tasks/cleaning-round.js'
-import { DATABASE, DAY_MS, HOUR_MS, KEEP_MS, NETWORK, signal } from './support/backup-node.js'
+import { chooseCopy, DATABASE, DAY_MS, HOUR_MS, KEEP_MS, NETWORK, signal } from './support/backup-node.js'
 import { useHistoryWorld } from './support/history-world.js'
 import { storeIsDown } from './support/memory-store.js'
 
@@ -191,17 +191,80 @@ describe('after the disks of all nodes were set back', () => {
     expect([isOrphan(0), isOrphan(1_000)]).toEqual([true, false])
   })
 
-  test('a restore names the time of the abandoned writes if the database ends before they are noticed', async () => {
-    const { abandoned } = await abandon()
-    const livingAtMs = world.net.nowMs
-    world.net.nowMs += 100
-    world.net.delete()
-    await settle()
-    for (const atMs of [livingAtMs, undefined]) {
-      const restored = await world.net.restore(atMs)
-      expect(restored).toMatchObject({ content: abandoned, notes: [expect.any(String)] })
-      expect(restored?.timeMs).toBeLessThan(livingAtMs - HOUR_MS)
+  describe.each([true, false])('a database that is deleted before its comparison (history: %s)', (keepsHistory) => {
+    const abandonAndDelete = async (more?: () => unknown) => {
+      world.net.keepsHistory = keepsHistory
+      for (const id of [0, 1, 2]) world.net.start(id)
+      const states = await abandon(more)
+      world.net.delete()
+      return states
     }
+
+    test.each<[string, () => unknown]>([
+      ['written', () => undefined],
+      ['backed up', () => world.net.node().backUpNow(DATABASE, { signal })],
+      ['recovered', () => world.net.recover()],
+      ['deleted', () => world.net.delete()],
+    ])('is restored as it was at its deletion, although it was %s in the abandoned time', async (_, change) => {
+      const { kept } = await abandonAndDelete(change)
+      await settle()
+      expect([await world.net.restore(), setBacks()]).toMatchObject([{ content: kept, notes: [] }, 1])
+    })
+
+    test('is compared when a node that was away has returned', async () => {
+      const { kept } = await abandonAndDelete()
+      world.net.stop(2)
+      await settle()
+      expect(setBacks()).toBe(0)
+      world.net.start(2)
+      await world.net.tick(HOUR_MS)
+      await world.net.node().backUpDue()
+      expect([await world.restored(), setBacks()]).toEqual([kept, 1])
+    })
+
+    test('is restored from the quarantine at once', async () => {
+      await abandonAndDelete(() => world.net.node().backUpNow(DATABASE, { signal }))
+      const taken_at = new Date(world.net.nowMs).toISOString()
+      const copy = { taken_at, stored_bytes: 1, generation: 1, position: { recovery: 0, index: 8 } }
+      const quarantined = await world.net.node().unpurged(DATABASE, [copy], signal)
+      expect((await chooseCopy(world.net.node(), undefined, quarantined))?.info.taken_at).toBe(taken_at)
+    })
+  })
+
+  test('a replaced database does not pass for its successor if its set-back is found after the replacement', async () => {
+    const { net } = world
+    await abandon()
+    write(50)
+    await net.replace(77)
+    const atMs = net.nowMs
+    await settle()
+    const gap = { code: 'HISTORY_GAP', details: { from: new Date(atMs).toISOString() } }
+    await expect(net.restore(atMs + 5)).rejects.toMatchObject(gap)
+    expect([await world.restored(atMs), setBacks()]).toEqual([77, 1])
+  })
+
+  test('the backups and the history of a name that only the abandoned time has used expire', async () => {
+    const { net } = world
+    const goBack = net.copyDisks()
+    const abandoned = write(3)
+    await settle()
+    goBack()
+    const cleanAfter = async (durationMs: number): Promise<void> => {
+      await net.pass(durationMs)
+      await net.node().deleteExpired(signal)
+    }
+    for (const durationMs of [0, 6 * HOUR_MS, KEEP_MS - DAY_MS]) await cleanAfter(durationMs)
+    expect(await world.restored()).toBe(abandoned)
+    expect(net.warnings).toMatchObject([{ fields: { database: DATABASE } }])
+    await cleanAfter(2 * DAY_MS)
+    expect([world.store.keys(), world.ranges()]).toEqual([[], []])
+  })
+
+  test('an erasure before the comparison also deletes the abandoned successors', async () => {
+    await abandon(async () => [await world.net.replace(77), write(1)])
+    world.net.delete()
+    await world.net.node().purge(DATABASE, { signal, through: 1, withAbandoned: true })
+    expect([await world.net.node().list(DATABASE, signal), world.ranges()]).toEqual([[], []])
   })
 
   test('an idle successor gets an image when the set-back is found in the deleted database before it', async () => {
@@ -358,4 +421,22 @@ test('a replica that only lags behind the store begins no lineage', async () => 
   world.net.database().replicaOn(2).applied = 10
   await settle()
   expect(setBacks()).toBe(0)
+})
+
+test('replicas of a deleted database that lag begin no lineage while another one has all entries', async () => {
+  const present = write(30)
+  await settle()
+  for (const id of [0, 1]) world.net.database().replicaOn(id).applied = 10
+  world.net.delete()
+  await settle()
+  expect([await world.restored(), setBacks()]).toEqual([present, 0])
+})
+
+test('a node that has just started marks no end of a name whose record it lacks', async () => {
+  const goBack = world.net.copyDisks()
+  write(3)
+  await settle()
+  goBack()
+  await world.net.node().deleteExpired(signal)
+  expect(world.store.keys('.ended')).toEqual([])
 })

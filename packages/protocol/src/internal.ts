@@ -4,6 +4,7 @@ export type { ValueFormat } from './encoding/json-rows.js'
 export { endOfString } from './encoding/parse-json.js'
 export {
   LIFE_END_LEVEL,
+  LOG_END_LEVEL,
   NARROW_POSITION_LEVEL,
   OLDEST_LEVEL,
   UNCOMPARED_LEVEL,
@@ -24,6 +25,7 @@ export {
   type PieceRequest,
 } from './peers/file-requests.js'
 export { HISTORY_FILL_PROTOCOL, type HistoryFill, HistoryFillSchema } from './peers/history-fill.js'
+export { LOG_END_PROTOCOL, LogEndAnswerSchema, LogEndQuestionSchema } from './peers/log-end-question.js'
 export { PAGE_LOG_PROTOCOL, type PageLogOffer, PageLogRequestSchema } from './peers/page-log-requests.js'
 export {
   QUARANTINE_PROTOCOL,

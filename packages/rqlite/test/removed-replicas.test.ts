@@ -43,6 +43,12 @@ test('a replica in quarantine says how much of the log its file holds, whether i
   expect(await removed(running)).toEqual({ recovery: 0, index: late })
   expect(await removed(halted)).toEqual({ recovery: 0, index: late, estimated: true })
   expect(late).toBeGreaterThanOrEqual(early + 9)
+
+  const logEndOf = async ({ dataDir }: TestHost): Promise<number | undefined> => {
+    const quarantine = new RemovedReplicas(dataDir)
+    return (await quarantine.logEndOf((await quarantine.list())[0]?.clusterId ?? ''))?.index
+  }
+  expect([await logEndOf(sleeper), await logEndOf(halted)]).toEqual([stop?.lastIndex, late])
 })
 
 test('a replica that has never run has an empty log after index 1, and keeps its origin in quarantine', async () => {
@@ -60,4 +66,6 @@ test('a replica that has never run has an empty log after index 1, and keeps its
   const quarantine = new RemovedReplicas(dataDir)
   expect(await quarantine.list()).toMatchObject([{ position: { index: 1 }, foreignKeys: false, beganEmpty: true }])
   expect(await quarantine.readLog(decree.clusterId, range)).toMatchObject(empty)
+  expect(await quarantine.logEndOf(decree.clusterId)).toEqual({ recovery: 0, index: 1 })
+  expect(await quarantine.logEndOf('another')).toBeUndefined()
 })

@@ -10,8 +10,10 @@ export interface Cleaning extends Pick<Retention<Backup>, 'nowMs' | 'keepMs' | '
   readonly reachedMs?: number
   readonly databases: Databases
   stateOf(database: string, generation: number): LifeState
-  /** The last generation of a name that this node knows. @default none */
+  /** The last generation of a name that this node knows; 0 if the network has never had one. @default none */
   readonly generationOf?: ((database: string) => number | undefined) | undefined
+  /** The retention of a generation that the network does not know has begun. */
+  onForgotten?(of: Pick<Backup, 'database' | 'generation'>): void
   readonly signal: AbortSignal
 }
 
@@ -92,8 +94,10 @@ const cleanGeneration = async (
   // If this node merely lags, its mark goes long before the retention ends.
   const hasEnded = isForgotten(entries[0], retention) || stateOf(database, generation) === 'ended'
   // Without the clocks of a majority, this node's time may be far too early.
-  if (hasEnded && ends.length === 0 && retention.reachedMs !== 0)
+  if (hasEnded && ends.length === 0 && retention.reachedMs !== 0) {
     await catalog.markEnd({ network, database, generation, endedAtMs: retention.nowMs }, signal)
+    if (isForgotten(entries[0], retention)) retention.onForgotten?.({ database, generation })
+  }
   const expired = await expiredBackups(backups, {
     ...retention,
     nowMs: reachedMs,

@@ -1,5 +1,8 @@
 import type { BackupName } from './backup-name.js'
 
+/** How long the last backup of a database that was deleted or replaced is kept at least. */
+export const KEEP_LAST_MS = 7 * 86_400_000
+
 /** What became of one generation of a database. `unknown`: this node has no record of it. */
 export type LifeState = 'living' | 'ended' | 'unknown'
 

@@ -1,8 +1,9 @@
 import { type CopyPosition, compareHistoryPositions, type Logger } from '@dbcluster/protocol'
 import { SET_BACK_STEP, setBacksOf } from '@dbcluster/protocol/internal'
 import type { BackupCatalog } from './backup-catalog.js'
-import { backupsInOrder } from './copy-order.js'
+import { backupsInOrder, comparePositions } from './copy-order.js'
 import type { Backup, Listing } from './listing.js'
+import { compareLogEnds, type LogEnd } from './log-ends.js'
 import type { LifeState } from './retention.js'
 
 /** The metadata reaches a node within this time. Until then, a deletion or a recovery that only the store shows is no evidence. */
@@ -30,6 +31,10 @@ export interface Comparison {
   readonly differs?: boolean
   /** Whether the log of an ended database has a write or a cut. The cluster of an attempt that was never chosen has neither. @default false */
   readonly wasUsed?: boolean
+  /** Of an ended database: where the segments of its own cluster end. @default 0 */
+  readonly segmentIndex?: number
+  /** When the replica of an ended database was set aside. @default long ago */
+  readonly removedAtMs?: number | undefined
   /** The data version at `applied`. @default unknown */
   readonly dataVersion?: number | undefined
 }
@@ -45,6 +50,7 @@ export type Verdict = 'continues' | 'unsure' | 'began'
 export interface SetBacksComponents {
   /** See `BackupsComponents`. */
   confirm?(database: string): Promise<CopyPosition | undefined>
+  logEndsOf?(clusterId: string, signal: AbortSignal): Promise<readonly LogEnd[]>
   stateOf(database: string, generation: number): LifeState
   generationOf?(database: string): number | undefined
   readonly logger: Logger
@@ -63,6 +69,8 @@ export interface SetBacksStatus {
 /** Finds databases whose disks went back behind the store, and begins a new lineage for each. */
 export class SetBacks {
   status: SetBacksStatus | undefined
+  /** The ended clusters whose last comparison has lacked the log of a member. */
+  readonly undecided = new Set<string>()
   readonly #components: SetBacksComponents
 
   constructor(components: SetBacksComponents) {
@@ -79,7 +87,7 @@ export class SetBacks {
     const chosen = isLiving() ? listing.backups : listing.backups.filter((one) => comparison.wasUsed && !one.isFinal)
     if (await this.#hasOtherCluster(log, chosen, signal)) return this.#begin(log, signal, true)
     if (comparison.differs === true) return this.#begin(log, signal)
-    if (!isLiving()) return 'continues'
+    if (!isLiving()) return this.reviewEnded(log, comparison, signal)
     if (await this.#hasOtherVersion(log, comparison, signal)) return this.#begin(log, signal)
     const storedIndex = await this.#reachOf(log, comparison, signal)
     const laterAgeMs = await this.#ageOfLater(log, listing, signal)
@@ -91,6 +99,33 @@ export class SetBacks {
     const confirmed = await confirm(log.database)
     if (confirmed?.recovery !== log.recovery % SET_BACK_STEP || !isLiving()) return 'unsure'
     return laterAgeMs !== undefined || confirmed.index < storedIndex ? this.#begin(log, signal) : 'unsure'
+  }
+
+  /** Begins a new lineage if the store is ahead of all replicas of an ended database. @throws DbClusterError `BACKUP_STORE_FAILED` */
+  async reviewEnded(log: OwnLog, comparison: Comparison, signal: AbortSignal): Promise<Verdict> {
+    const { catalog, logEndsOf, stateOf, nowMs } = this.#components
+    const { listing, applied, segmentIndex = 0, removedAtMs = 0 } = comparison
+    if (logEndsOf === undefined || stateOf(log.database, log.generation) !== 'ended') return 'continues'
+    const own = { recovery: log.recovery, index: applied }
+    const backups = backupsInOrder(listing.backups.filter((one) => isOfLineage(one, log)))
+    const ahead = backups.filter(({ note }) => note?.position && comparePositions(note.position, own) > 0)
+    if (ahead.length === 0 && segmentIndex <= applied) return 'continues'
+    const { backup, record } = (await catalog().lastOwn(backups, signal)) ?? {}
+    // The store may be ahead of an attempt that was never chosen.
+    const copied = record?.cluster_id === log.clusterId ? backup?.note?.position : undefined
+    const shipped = { ...own, index: segmentIndex }
+    const { recovery, index } = copied && comparePositions(copied, shipped) > 0 ? copied : shipped
+    if (comparePositions({ recovery, index }, own) <= 0) return 'continues'
+    const found = compareLogEnds(await logEndsOf(log.clusterId, signal), {
+      position: { recovery: recovery % SET_BACK_STEP, index },
+      replicationFactor: record?.replication_factor,
+      isFinal: ahead.some(({ isFinal }) => isFinal),
+    })
+    if (found === 'lost') return this.#begin(log, signal)
+    // The other nodes may still be setting their replicas aside.
+    if (found === 'reached' || (found === 'few' && nowMs() - removedAtMs > SPREAD_MAX_MS)) return 'continues'
+    this.undecided.add(log.clusterId)
+    return 'unsure'
   }
 
   /**
@@ -199,3 +234,10 @@ export class SetBacks {
     return timesMs.length === 0 ? undefined : Math.max(...timesMs.map((timeMs) => Math.abs(nowMs() - timeMs)))
   }
 }
+
+/** Whether a backup has a certain position in the generation of a log, after the same set-backs. */
+const isOfLineage = ({ generation, note }: Backup, log: OwnLog): boolean =>
+  generation === log.generation &&
+  note?.position !== undefined &&
+  note.position.estimated !== true &&
+  setBacksOf(note.position.recovery) === setBacksOf(log.recovery)

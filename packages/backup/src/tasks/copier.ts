@@ -52,6 +52,14 @@ export class Copier {
 
   /** Backs up a database unless the store is up to date. @returns undefined if the backup is left to another node or to the history writer */
   async backUp(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
+    const { undecided } = this.#components.setBacks
+    undecided.delete(subject.clusterId)
+    const last = await this.#backUp(subject, signal)
+    // What the store has of an ended database may be abandoned, so the schedule must try again.
+    return undecided.delete(subject.clusterId) ? undefined : last
+  }
+
+  async #backUp(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
     const { database, clusterId, rest } = subject
     const history = this.#components.history()
     if (rest === undefined && history?.follows(subject) === true) return undefined
@@ -124,7 +132,7 @@ export class Copier {
         { listing, isConfirmed: endedAtMs === undefined, dataVersion },
         signal,
       )
-      if (isUnsure) return undefined
+      if (isUnsure && endedAtMs === undefined) return undefined
       const needsPosition =
         options.needsPosition === true ||
         (isImage && position !== undefined && !(await history.reaches(database, position, signal)))
@@ -241,7 +249,8 @@ export class Copier {
     const listing = await catalog.listing(database, signal)
     const { backups, purges } = listing
     const about = { database, generation, cluster_id: subject.clusterId }
-    const { position } = await this.#place({ about, position: subject.position }, { listing }, signal)
+    const comparison = { listing, removedAtMs: takenAtMs }
+    const { position } = await this.#place({ about, position: subject.position }, comparison, signal)
     const own = { generation, position, rank, takenAtMs, isFinal: true, backup: undefined }
     if (isPurged(own, lastPurgeOf(purges))) return last
     const stored = backups.filter((one) => one.generation === generation)

@@ -1,7 +1,9 @@
 import type { HistoryPosition } from '@dbcluster/protocol'
+import { clockOf } from '../backup-clock.js'
 import type { BackupsComponents } from '../backups-components.js'
 import type { BackupCatalog } from '../catalog/backup-catalog.js'
 import { purgeKeyOf } from '../catalog/purge-mark.js'
+import { type SetBacks, SPREAD_MAX_MS } from '../catalog/set-backs.js'
 import { erasePurged } from '../erase-deleted.js'
 import type { Merger } from '../history/packs/merger.js'
 import { noticeKeyOf } from '../history/packs/pack-name.js'
@@ -10,7 +12,8 @@ import type { HistoryWriter } from '../history/write/history-writer.js'
 import { Marks } from '../store/marks.js'
 import { type Copier, replicaMayLack } from './copier.js'
 
-interface PurgeComponents extends Stores, Pick<BackupsComponents, 'stateOf' | 'generationOf' | 'nowMs'> {
+interface PurgeComponents extends Stores, Pick<BackupsComponents, 'stateOf' | 'generationOf' | 'nowMs' | 'clock'> {
+  readonly setBacks: SetBacks
   readonly copier: Copier
   readonly merger: Merger
   readonly writer: HistoryWriter | undefined
@@ -21,6 +24,8 @@ export interface PurgeOptions {
   readonly signal: AbortSignal
   /** The last generation to purge. It must already be deleted or replaced. @default everything before the current state */
   readonly through?: number | undefined
+  /** Also purges generations after `through` that only abandoned disks had. The node's record of the name must be current. @default false @internal */
+  readonly withAbandoned?: boolean
   /** Called with the fraction of the work that is done, from 0 to 1. */
   readonly onProgress?: ((progress: number) => void) | undefined
 }
@@ -35,9 +40,14 @@ const DONE = { image: 0.3, merge: 0.5, deletion: 0.9 } as const
 export const purgeDatabase = async (
   parts: PurgeComponents,
   database: string,
-  { signal, onProgress, through }: PurgeOptions,
+  { signal, onProgress, through, withAbandoned = false }: PurgeOptions,
 ): Promise<Purged> => {
-  const { catalog, merger, nowMs } = parts
+  const { catalog, merger, setBacks, nowMs } = parts
+  if (withAbandoned && through !== undefined) {
+    // An erasure leaves no replica whose last copy would find the set-back.
+    const times = { removedAtMs: nowMs() - SPREAD_MAX_MS, reachedMs: clockOf(parts).reachedMs() }
+    await setBacks.reviewDeleted({ database, generation: through, ...times }, signal)
+  }
   const position = await (through === undefined
     ? imageForPurge(parts, database, signal)
     : after(catalog, { database, generation: through }, signal))

@@ -1,4 +1,5 @@
 import { isDbClusterError } from '@dbcluster/protocol'
+import type { Backup } from '../../src/catalog/listing.js'
 import { parsePurgeKey, purgedIndexOf } from '../../src/catalog/purge-mark.js'
 import { parseSegmentName } from '../../src/history/segment-name.js'
 import { DATABASE, DAY_MS, HISTORY, HOUR_MS, KEEP_MS, NETWORK, signal } from '../support/backup-node.js'
@@ -234,9 +235,15 @@ class Play {
       const bornMs = this.#birthsMs.findLast((timeMs) => timeMs <= atMs) ?? 0
       const backups = await net.node(Math.min(...net.nodes.keys())).list(DATABASE, signal)
       const sinceMs = backups.some(({ takenAtMs }) => takenAtMs > bornMs && takenAtMs <= fromMs) ? fromMs : bornMs
-      // So does a set-back, until the first image of the new lineage.
+      // So does a set-back, until the first image of the new lineage. A backup from before the set-back was found is not that image.
+      const next = backups.find(({ takenAtMs }) => takenAtMs === Date.parse(String(error.details?.to)))
+      const ofGeneration = backups.filter(({ generation }) => generation === next?.generation)
+      const isFirstImage =
+        lineageOf(ofGeneration[0]) < lineageOf(next) &&
+        ofGeneration.find((one) => lineageOf(one) === lineageOf(next)) === next
       const awaitsImage = (setBackMs: number): boolean =>
-        setBackMs <= atMs && !backups.some(({ takenAtMs }) => takenAtMs > setBackMs && takenAtMs <= fromMs)
+        setBackMs <= atMs &&
+        (isFirstImage || !backups.some(({ takenAtMs }) => takenAtMs > setBackMs && takenAtMs <= fromMs))
       if (isSettled && !this.#lossesMs.some((lossMs) => lossMs >= sinceMs) && !this.#setBacksMs.some(awaitsImage))
         throw new Error(`at ${atMs} there is a gap without a loss: ${error.message}`)
     }
@@ -260,9 +267,8 @@ class Play {
     if (gaps.length > 0 && this.#lossesMs.length === 0) throw new Error(`gaps without a loss: ${JSON.stringify(gaps)}`)
     for (let months = 0; months < 3; months += 1) {
       const [restored, last] = [await net.restore(), this.#truth.at(-1)]
-      if (months < 1 || this.#exists)
-        if (restored?.content !== last?.content && !(this.#setBacksMs.length > 0 && mayBeAbandoned(restored)))
-          throw new Error(`the last state is ${JSON.stringify(restored)}`)
+      if ((months < 1 || this.#exists) && restored?.content !== last?.content)
+        throw new Error(`the last state is ${JSON.stringify(restored)}`)
       await this.#wait(KEEP_MS + DAY_MS)
       await net.node().deleteExpired(signal)
     }
@@ -279,6 +285,9 @@ class Play {
   }
 }
 
+/** Each set-back adds 1,000 to the `recovery` of later backups. */
+const lineageOf = (backup: Backup | undefined): number => Math.floor((backup?.note?.position?.recovery ?? 0) / 1_000)
+
 const unlessStoreFailed = (error: unknown): void => {
   if (!isDbClusterError(error) || error.code !== 'BACKUP_STORE_FAILED') throw error
 }
@@ -286,7 +295,3 @@ const unlessStoreFailed = (error: unknown): void => {
 /** A node that stores the writes of an earlier leader may not know whose clock has dated them. The restore then says so. */
 const isUndated = (restored: Restored | undefined): boolean =>
   restored?.notes.some((note) => note.startsWith('a wrong clock')) === true
-
-/** A database that ends before it is compared with the store cannot tell a set-back from a replica that lags. The restore then says so. */
-const mayBeAbandoned = (restored: Restored | undefined): boolean =>
-  restored?.notes.some((note) => note.includes('were set back')) === true

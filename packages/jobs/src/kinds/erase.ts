@@ -176,7 +176,7 @@ const erase = async (
   await awaitNodes(node, ordered, job)
   const networks = new Set<string>()
   for (const one of ordered) {
-    await backups?.purge(one.name, { signal: job.stopping, through: one.generation })
+    await backups?.purge(one.name, { signal: job.stopping, through: one.generation, withAbandoned: true })
     for (const { network } of (await backups?.catalog().listAll(job.stopping, one.name)) ?? []) networks.add(network)
   }
   const copies = findCopies(coordinator.records(`${app}_`), database)

@@ -58,7 +58,8 @@ export const checkContinuity = async (
   const storedIndex = end.index === Number.MAX_SAFE_INTEGER ? 0 : end.index
   const whole = log.subject.rest === 'ended' ? await log.read({ afterIndex: 0 }, signal) : undefined
   const wasUsed = whole !== undefined && (whole.entries.length > 0 || lacksEntries(whole, 0))
-  const verdict = await context.setBacks.review(timeline, { listing, storedIndex, applied, differs, wasUsed }, signal)
+  const ended = { wasUsed, segmentIndex: found.lastSegmentIndex, removedAtMs: log.subject.removedAtMs }
+  const verdict = await context.setBacks.review(timeline, { listing, storedIndex, applied, differs, ...ended }, signal)
   if (verdict !== 'continues' || testimony === 'compared' || continuation.knownIndex !== undefined) return verdict
   if (finding === 'same' && (await isComparable(continuation, standing, signal))) return verdict
   if (testimony === undefined) return 'incomparable'

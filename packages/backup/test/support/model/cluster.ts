@@ -189,6 +189,11 @@ export class Cluster {
       generationOf: () => this.#generation || undefined,
       confirm: async () => (this.#isAsleep || member === this.up[0] ? this.state?.position : undefined),
       dataVersionOf: async () => member.replica?.content,
+      logEndsOf: async (clusterId) =>
+        this.members.map(({ isUp, quarantine }) => {
+          const removed = quarantine.find(({ generation }) => aboutOf(generation).cluster_id === clusterId)
+          return isUp ? (removed?.position ?? 'none') : 'silent'
+        }),
       subjects: async () => this.#subjectsOf(member),
       copy: async ({ endedCluster }, file) => {
         const removed = member.quarantine.find(({ generation }) => aboutOf(generation).cluster_id === endedCluster)

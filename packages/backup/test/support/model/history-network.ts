@@ -255,7 +255,7 @@ export class HistoryNetwork {
       subjects: async () => [...current(), ...(await ended())],
       generationOf: (name) => this.#last.get(name)?.generation,
       stateOf: (name, generation) => {
-        if (generation > (this.#last.get(name)?.generation ?? generation)) return 'unknown'
+        if (generation > (this.#last.get(name)?.generation ?? 0)) return 'unknown'
         return this.#ended.some((one) => one.name === name && one.generation === generation) ? 'ended' : 'living'
       },
       aboutSeeded: (name) => {
@@ -272,6 +272,12 @@ export class HistoryNetwork {
             index: (database.isAsleep ? database : this.read(1, name)).lastIndex,
           }
         )
+      },
+      logEndsOf: async (clusterId) => {
+        const database = this.#ended.find((one) => one.clusterId === clusterId)
+        const endOn = (node: number) =>
+          database === undefined ? 'none' : { recovery: database.recovery, index: database.replicaOn(node).applied }
+        return [0, 1, 2].map((node) => (this.nodes.has(node) ? endOn(node) : 'silent'))
       },
       dataVersionOf: async (name) => {
         const database = this.#living().find((one) => one.name === name)

@@ -1,8 +1,9 @@
+import { existsSync } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import type { CopyPosition, LogRead, SettingValues } from '@dbcluster/protocol'
 import { readCommitted } from '../../history/read-committed.js'
 import type { LogRange } from '../../history/replica-logs.js'
-import { raftLogEnd } from '../../internals/raft-log.js'
+import { raftLogEnd, raftLogFile } from '../../internals/raft-log.js'
 import { replicaFiles } from '../../internals/replica-files.js'
 import { snapshotIndexByName } from '../../internals/snapshot-files.js'
 import { readProcessRecord } from '../../process/process-record.js'
@@ -104,6 +105,22 @@ export class RemovedReplicas {
     const appliedIndex = estimated ? await snapshotIndexByName(directory) : index
     const read = await readCommitted({ directory, appliedIndex }, range)
     return hasUnheldCut(directory) ? { ...read, hasUnheldCut: true } : read
+  }
+
+  /**
+   * Where the log of a cluster's quarantined replica ends, with the entries that it has not applied.
+   * @returns undefined when no such replica is in quarantine
+   * @throws Error when its log cannot be read
+   * @internal
+   */
+  async logEndOf(clusterId: string): Promise<Pick<CopyPosition, 'recovery' | 'index'> | undefined> {
+    await this.list()
+    const [directory, replica] = [...this.#known].findLast(([, one]) => one?.clusterId === clusterId) ?? []
+    if (directory === undefined) return undefined
+    // A replica that has never run has only its snapshot.
+    const logged = existsSync(raftLogFile(directory)) ? await raftLogEnd(directory) : 0
+    const index = Math.max(logged, await snapshotIndexByName(directory), replica?.position?.index ?? 0)
+    return { recovery: await recoveryOnDisk(directory), index }
   }
 }
 
