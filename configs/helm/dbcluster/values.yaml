@@ -39,6 +39,8 @@ backup:
 
 service:
   type: ClusterIP
+  tlsSecret: ""
+  plainHttp: false
   annotations: {}
 
 metrics:

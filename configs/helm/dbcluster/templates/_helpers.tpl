@@ -26,6 +26,14 @@ app.kubernetes.io/instance: {{ (first .).Release.Name | quote }}
 app.kubernetes.io/component: {{ last . }}
 {{- end }}
 
+{{/*
+The protocol of port 8080, and the name of that port. The service finds the port by its name.
+So a service with TLS leads to no pod that was started without it.
+*/}}
+{{- define "dbcluster.scheme" -}}
+{{ if .Values.service.tlsSecret }}https{{ else }}http{{ end }}
+{{- end }}
+
 {{/* Turns keys of the configuration into variables. Kubernetes reads $$ as $. */}}
 {{- define "dbcluster.settings" -}}
 {{- range $key, $value := . }}

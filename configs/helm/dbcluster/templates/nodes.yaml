@@ -103,6 +103,9 @@ spec:
             {{- if $backup.encryptionSecret }}
             {{- $_ := set $settings "backup.encryption_key_file" "/etc/dbcluster/backup/backup.key" }}
             {{- end }}
+            {{- if .Values.service.tlsSecret }}
+            {{- $_ := merge $settings (dict "http.tls_cert_file" "/etc/dbcluster/tls/tls.crt" "http.tls_key_file" "/etc/dbcluster/tls/tls.key") }}
+            {{- end }}
             {{- range $key, $_ := .Values.settings }}
             {{- if or (hasKey $settings $key) (regexMatch "^(network\\.|(http|metrics)\\.listen$|node\\.(name|zone|data_dir|advertise_address|listen_addresses)$)" $key) }}
             {{- fail (printf "the chart sets %s itself: remove it from settings" $key) }}
@@ -114,7 +117,7 @@ spec:
             {{- end }}
           ports:
             - { name: libp2p, containerPort: 4001 }
-            - { name: http, containerPort: 8080 }
+            - { name: {{ include "dbcluster.scheme" . }}, containerPort: 8080 }
             - { name: metrics, containerPort: 9100 }
           # A node with very many databases needs minutes to load their records.
           startupProbe:
@@ -144,6 +147,9 @@ spec:
             {{- if $backup.encryptionSecret }}
             - { name: backup-key, mountPath: /etc/dbcluster/backup, readOnly: true }
             {{- end }}
+            {{- if .Values.service.tlsSecret }}
+            - { name: tls, mountPath: /etc/dbcluster/tls, readOnly: true }
+            {{- end }}
       volumes:
         - { name: tmp, emptyDir: {} }
         {{- with $backup.existingClaim }}
@@ -153,6 +159,10 @@ spec:
         {{- with $backup.encryptionSecret }}
         - name: backup-key
           # The mode is 0440.
+          secret: { secretName: {{ quote . }}, defaultMode: 288 }
+        {{- end }}
+        {{- with .Values.service.tlsSecret }}
+        - name: tls
           secret: { secretName: {{ quote . }}, defaultMode: 288 }
         {{- end }}
   volumeClaimTemplates:

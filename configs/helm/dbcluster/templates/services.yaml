@@ -1,5 +1,10 @@
 {{- $name := include "dbcluster.name" . }}
 {{- $labels := include "dbcluster.labels" (list . "node") }}
+{{- $service := .Values.service }}
+{{- $scheme := include "dbcluster.scheme" . }}
+{{- if not (or (eq $service.type "ClusterIP") $service.tlsSecret $service.plainHttp) }}
+{{- fail (printf "a service of the type %s would serve plain HTTP outside the cluster, so API keys and rows would cross the network unencrypted: set service.tlsSecret to a secret with a certificate. On a private network, or if the load balancer ends TLS, set service.plainHttp=true" $service.type) }}
+{{- end }}
 # Gives each node its name in DNS. Nodes must find each other before they are ready.
 apiVersion: v1
 kind: Service
@@ -25,4 +30,4 @@ spec:
   type: {{ .Values.service.type }}
   selector: {{- include "dbcluster.labels" (list . (ternary "gateway" "node" .Values.gateway.enabled)) | nindent 4 }}
   ports:
-    - { name: http, port: 8080, targetPort: http }
+    - { name: {{ $scheme }}, port: 8080, targetPort: {{ $scheme }} }
