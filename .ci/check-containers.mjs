@@ -2,7 +2,7 @@
  * Builds the image, and runs compose.yaml and the pods of the Helm chart as real containers, under a load of writes.
  * It pulls no image, and its traffic stays in namespaces of its own. A failed part leaves its logs in test-logs/containers.
  *
- *     node .ci/check-containers.mjs [compose] [upgrade] [chart] [ipv6]
+ *     node .ci/check-containers.mjs [compose] [upgrade] [chart] [ipv6] [tls] [updates]
  *
  * Needs root on Linux, and the programs of {@link TOOLS}. The first run installs a Debian below node_modules/.cache.
  */
@@ -11,25 +11,26 @@ import { isIPv4 } from 'node:net'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { attempt, createReport, ROOT, run, withTempDir } from './check-report.mjs'
-import { checkManifests, installChart, lintFaults } from './containers/chart.mjs'
+import { checkManifests, installChart, lintFaults, WITH_TLS } from './containers/chart.mjs'
 import { Compose, makeSecrets } from './containers/compose.mjs'
+import { composeUpdateFaults } from './containers/compose-update.mjs'
 import { startControlPlane } from './containers/control-plane.mjs'
 import { addressOf, allContainers, logOf, removeAll, startEngine, withControlGroups } from './containers/engine.mjs'
 import { buildImage, buildReleaseImage, copyRelease, imageFaults, importBase, makeDebian } from './containers/image.mjs'
 import { Play } from './containers/play.mjs'
 import { Pods } from './containers/pods.mjs'
-import { updateFaults } from './containers/updates.mjs'
+import { checkUpdates } from './containers/updates.mjs'
 import { runInside } from './machines/start-machines.mjs'
 
 /** The programs, and where to get them. */
 const TOOLS = [
   {
-    programs: ['podman', 'runc', 'iptables', 'ip', 'debootstrap'],
-    from: "Debian's podman, runc, catatonit, netavark, aardvark-dns, iptables, iproute2 and debootstrap",
+    programs: ['podman', 'runc', 'iptables', 'ip', 'debootstrap', 'openssl'],
+    from: "Debian's podman, runc, catatonit, netavark, aardvark-dns, iptables, iproute2, debootstrap and openssl",
   },
   { parts: ['compose', 'upgrade'], programs: ['docker-compose'], from: "conda-forge's docker-compose" },
   {
-    parts: ['chart', 'ipv6'],
+    parts: ['chart', 'ipv6', 'tls', 'updates'],
     programs: ['helm', 'kubectl', 'kube-apiserver', 'kube-controller-manager', 'etcd'],
     from: "conda-forge's kubernetes-helm, kubernetes-client, kubernetes-server and etcd",
   },
@@ -49,13 +50,13 @@ const playAll = async (play, zones) => {
 }
 
 /** Installs the chart in a control plane that runs only for that. */
-const podsOf = async ({ step, dir }, ipFamily, zones) => {
+const podsOf = async ({ step, dir }, { ipFamily = 'IPv4', zones = [], values }) => {
   let installed
   await step('an API server accepts the manifests, and its controllers create the pods', async () => {
     const stop = await startControlPlane(dir)
     try {
       checkManifests()
-      installed = await installChart(zones)
+      installed = await installChart(zones, values)
     } finally {
       stop()
     }
@@ -67,7 +68,11 @@ const PARTS = {
   async compose({ dir, packageFolder, playWith }) {
     const compose = new Compose(dir, packageFolder)
     compose.writeSecrets(makeSecrets())
-    await playAll(playWith(compose), 0)
+    const play = playWith(compose)
+    await playAll(play, 0)
+    await play.survives("with one node down, the guide's loop changes the image and keeps a majority", () =>
+      composeUpdateFaults(compose),
+    )
   },
 
   async upgrade({ step, dir, packageFolder, playWith }) {
@@ -97,17 +102,37 @@ const PARTS = {
 
   async chart(context) {
     await context.step('helm lint passes, and wrong values are refused', lintFaults)
-    await context.step('update-nodes.sh replaces a broken pod before a ready one', () => updateFaults(context.dir))
-    await playAll(context.playWith(await podsOf(context, 'IPv4', ['zone-a', 'zone-b', 'zone-c'])), 3)
+    const pods = await podsOf(context, { zones: ['zone-a', 'zone-b', 'zone-c'] })
+    const play = context.playWith(pods)
+    await playAll(play, 3)
+    await play.survives('a node is not ready while its name leads to its old address', () =>
+      pods.restartWithOldName(play.founders[1]),
+    )
   },
 
   async ipv6(context) {
-    const play = context.playWith(await podsOf(context, 'IPv6', []))
+    const play = context.playWith(await podsOf(context, { ipFamily: 'IPv6' }))
     await play.begin()
     await context.step('the nodes have no IPv4 address', () => play.founders.map(addressOf).filter(isIPv4))
     await play.inspect({ zones: 0 })
     await play.coldStart()
     await play.eachVolumeEmptied(play.founders.slice(0, 1))
+  },
+
+  async tls(context) {
+    const pods = await podsOf(context, { values: WITH_TLS })
+    const play = context.playWith(pods)
+    const all = [...play.founders, pods.gateway]
+    await context.step('nodes and the gateway pass their probes, and serve only HTTPS', async () => {
+      pods.start(all)
+      await play.untilReady(all)
+      return pods.tlsFaults(all)
+    })
+  },
+
+  async updates({ step, dir }) {
+    const stop = await startControlPlane(dir)
+    await checkUpdates(step, dir).finally(stop)
   },
 }
 

@@ -41,6 +41,32 @@ const refusal = (reader, address, script, expected) => {
   return expected.test(printed) ? [] : [printed]
 }
 
+/** What a user gets without root and without an rqlited of the machine. */
+const checkDefaults = async ({ step, reader, machines }) => {
+  reader.type(GATEWAY, 'npm install --global ./dbcluster.tgz; useradd --create-home user')
+  reader.copyEmbedded(GATEWAY)
+  const asUser = (script) => `runuser --login user --command 'set -e; ${script}'`
+  const refused = (script, expected) => refusal(reader, GATEWAY, asUser(script), expected)
+  await step('init refuses plain HTTP that was not chosen, and writes nothing', () => [
+    ...refused(`dbcluster init --address ${GATEWAY}`, /add --plain-http/),
+    ...refused('ls data node.yaml', /'data': No such.*'node.yaml': No such/s),
+  ])
+  await step('init and the node refuse the embedded rqlite beyond loopback', () => [
+    ...refused(`dbcluster init --address ${GATEWAY} --plain-http`, /refused beyond loopback/),
+    ...refused('timeout 120 dbcluster-node --config node.yaml', /refused beyond loopback/),
+  ])
+  await step('on loopback, a node needs neither choice, and listens nowhere else', async () => {
+    const start = 'dbcluster-node --config node.yaml >log 2>&1 </dev/null & echo $! >pid'
+    const init = asUser(`rm -r data node.yaml; dbcluster init --address 127.0.0.1; ${start}`)
+    const [key] = /^dbc_\S+$/m.exec(machines.get(GATEWAY).run(init))
+    const query = `curl -s http://127.0.0.1:8080/v1/database/list -H 'X-API-Key: ${key}' || true`
+    await until('its answer', () => reader.type(GATEWAY, query).includes('databases'))
+    const sockets = reader.type(GATEWAY, 'ss --no-header --listening --tcp --numeric --processes').split('\n')
+    reader.type(GATEWAY, asUser('kill $(cat pid); timeout 60 tail --pid=$(cat pid) -f /dev/null'))
+    return sockets.filter((line) => line !== '' && !/sshd| 127\.0\.0\.1:/.test(line))
+  })
+}
+
 /** The next loss needs the replicas of the last one. */
 const untilWhole = (reader, address) =>
   until('three healthy nodes with all replicas', () => {
@@ -91,22 +117,31 @@ const checkLostDirectory = async ({ step, reader, machines }) => {
       machines.get(address).ip('rule', 'del', ...rule)
       return faults
     })
-  await step('the same token then works there, from standard input', async () => {
-    reader.type(THIRD, 'echo TOKEN | dbcluster join --plain-http')
+  await step('join of a node refuses plain HTTP that was not chosen', () =>
+    refusal(reader, THIRD, 'dbcluster join TOKEN', /this node would serve plain HTTP/),
+  )
+  await step('the same token then works there, from standard input, and the node serves only HTTPS', async () => {
+    const script = `
+      cd /etc/dbcluster
+      openssl req -x509 -newkey rsa:2048 -noenc -subj /CN=node -addext subjectAltName=IP:${THIRD} -out cert.pem -keyout key.pem
+      chown dbcluster key.pem
+      echo TOKEN | dbcluster join --tls-cert cert.pem --tls-key key.pem
+      curl --fail --cacert cert.pem https://${THIRD}:8080/healthz`
+    reader.type(THIRD, script)
     await untilWhole(reader, THIRD)
+    return refusal(reader, THIRD, `curl --fail http://${THIRD}:8080/healthz`, /curl: \((52|56)\)/)
   })
 }
 
 const checkGateway = async ({ step, reader }) => {
-  reader.type(GATEWAY, 'npm install --global ./dbcluster.tgz')
-  await step('join refuses plain HTTP that was not chosen', () =>
-    refusal(reader, GATEWAY, 'dbcluster join TOKEN', /add --plain-http/),
-  )
   await step('another machine cannot use that token', () =>
     refusal(reader, GATEWAY, 'dbcluster join TOKEN --plain-http', /was used/),
   )
-  await step('a gateway joins, serves, and has no cluster key', async () => {
+  await step('join of a gateway refuses plain HTTP that was not chosen', () => {
     reader.type(SECOND, 'dbcluster invite --gateway')
+    return refusal(reader, GATEWAY, 'dbcluster join TOKEN', /this gateway would serve plain HTTP/)
+  })
+  await step('a gateway joins, serves, and has no cluster key', async () => {
     reader.type(GATEWAY, 'dbcluster join TOKEN --plain-http; test ! -e /var/lib/dbcluster/keys/cluster.key')
     const list = `curl -s http://${GATEWAY}:8080/v1/database/list -H "X-API-Key: $KEY"`
     await until('its answer', () => reader.type(GATEWAY, list).includes('libsql'))
@@ -167,6 +202,7 @@ const inside = async () => {
   }
   const context = { step, reader, machines }
   for (const address of machines.keys()) reader.copyFiles(address)
+  await checkDefaults(context)
   await follow(context, 'Install')
   await follow(context, 'Three machines')
   for (const check of [checkLosses, checkLostDirectory, checkGateway, checkSecrets, checkUnit]) await check(context)

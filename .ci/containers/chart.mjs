@@ -3,10 +3,10 @@ import { join } from 'node:path'
 import { attempt, ROOT, run } from '../check-report.mjs'
 import { until } from '../machines/start-machines.mjs'
 import { makeSecrets } from './compose.mjs'
-import { create, kubectl } from './control-plane.mjs'
+import { bind, create, kubectl } from './control-plane.mjs'
 import { podman } from './engine.mjs'
 
-const CHART = join(ROOT, 'configs/helm/dbcluster')
+export const CHART = join(ROOT, 'configs/helm/dbcluster')
 const ZONE = 'topology.kubernetes.io/zone'
 const NEW_BACKUP_KEY = 'dbcluster backup new-key /tmp/key >&2 && cat /tmp/key'
 const NEEDED = ['image.repository=dbcluster', 'image.tag=latest', 'existingSecret=dbcluster']
@@ -18,6 +18,7 @@ const OTHER_PARTS = [
   'zones.required=true',
   'storage.className=fast',
   'service.type=LoadBalancer',
+  'service.plainHttp=true',
   'image.pullSecrets[0].name=registry',
   'env[0].name=NODE_OPTIONS',
   'env[0].value=--max-old-space-size=4096',
@@ -29,6 +30,8 @@ const INSTALLED = [
   'backup.encryptionSecret=backup-key',
   'settings.database\\.max_databases=20000',
 ]
+/** A service for callers outside the cluster. {@link installChart} creates the secret. */
+export const WITH_TLS = ['service.type=LoadBalancer', 'service.tlsSecret=certificate']
 /** Values that the chart refuses, and a part of its message. */
 const REFUSED = [
   ['existingSecret=', 'dbcluster keys secret'],
@@ -40,9 +43,12 @@ const REFUSED = [
   ['backup.s3.bucket=backups', 'needs an access key'],
   ['backup.s3.bucket=backups,backup.existingClaim=backups', 'choose one store'],
   ['backup.encryptionSecret=key', 'needs a store'],
+  ['service.type=LoadBalancer', 'set service.tlsSecret'],
+  ['service.type=NodePort', 'set service.tlsSecret'],
 ]
 
-const withValues = (values) => [CHART, ...[...NEEDED, ...values].map((value) => `--set=${value}`)]
+/** The arguments of helm for a chart. */
+export const withValues = (values, chart = CHART) => [chart, ...[...NEEDED, ...values].map((value) => `--set=${value}`)]
 
 /** What keeps a majority and the backups safe: values, and what the manifests must and must not have with them. */
 const PROMISES = [
@@ -51,6 +57,7 @@ const PROMISES = [
   [[], /podAntiAffinity:\s+requiredDuringScheduling/, /minDomains|initContainers/],
   [['machines.required=false'], /podAntiAffinity:\s+preferredDuringScheduling/, /requiredDuringScheduling/],
   [['zones.required=true'], /DoNotSchedule\s+minDomains: 3/, /ScheduleAnyway/],
+  [WITH_TLS, /targetPort: https.*name: https, containerPort: 8080/s, /(name|targetPort): http\b/],
   [[], /readinessProbe:.*initialDelaySeconds: 35/s, /initContainers/],
   [
     ['backup.existingClaim=backups'],
@@ -70,7 +77,7 @@ const brokenPromises = () =>
 /** @returns the faults that show without a server */
 export const lintFaults = () => {
   run('helm', ['lint', CHART])
-  for (const values of [[], OTHER_PARTS, INSTALLED]) run('helm', ['lint', '--strict', ...withValues(values)])
+  for (const values of [[], OTHER_PARTS, INSTALLED, WITH_TLS]) run('helm', ['lint', '--strict', ...withValues(values)])
   const accepted = REFUSED.flatMap(([value, expected]) => {
     const { status, stderr } = attempt('helm', ['template', 'dbcluster', ...withValues([value])])
     return status !== 0 && stderr.includes(expected) ? [] : [`${value} is not refused with "${expected}": ${stderr}`]
@@ -79,7 +86,7 @@ export const lintFaults = () => {
 }
 
 /** The namespace refuses pods that break the standard `restricted`, and warns of such templates. */
-const createNamespace = (name) => {
+export const createNamespace = (name) => {
   const labels = Object.fromEntries(
     ['enforce', 'warn'].map((mode) => [`pod-security.kubernetes.io/${mode}`, 'restricted']),
   )
@@ -103,7 +110,7 @@ export const checkManifests = () => {
     },
   })
   kubectl(['wait', '--for=condition=Established', 'crd', '--all'])
-  for (const values of [[], OTHER_PARTS, INSTALLED]) {
+  for (const values of [[], OTHER_PARTS, INSTALLED, WITH_TLS]) {
     const manifests = run('helm', ['template', 'other', ...withValues(values)])
     const strictly = ['--dry-run=server', '--validate=strict', '--warnings-as-errors']
     kubectl(['apply', '--namespace=manifests', ...strictly, '--filename=-'], manifests)
@@ -113,9 +120,10 @@ export const checkManifests = () => {
 /**
  * Installs the chart, grows it to five nodes, and binds each pod to a machine.
  * @param zones those of the machines. Without any, the machines have no zone
+ * @param more further values
  * @returns the pods and secrets, as the server has them
  */
-export const installChart = async (zones) => {
+export const installChart = async (zones, more = []) => {
   const namespace = 'databases'
   const there = `--namespace=${namespace}`
   const get = (kind) => JSON.parse(kubectl(['get', there, kind, '--output=json'])).items
@@ -127,18 +135,18 @@ export const installChart = async (zones) => {
   kubectl(['create', 'secret', 'generic', 'dbcluster', there, '--from-env-file=/run/secrets.env'])
   const key = podman('run', '--rm', '--network=none', 'dbcluster', 'sh', '-c', NEW_BACKUP_KEY)
   create({ kind: 'Secret', metadata: { namespace, name: 'backup-key' }, stringData: { 'backup.key': `${key}\n` } })
+  const names = ['-subj', '/CN=dbcluster', '-addext', 'subjectAltName=DNS:dbcluster']
+  const files = ['-out', '/run/tls.crt', '-keyout', '/run/tls.key']
+  run('openssl', ['req', '-x509', '-newkey', 'rsa:2048', '-noenc', ...names, ...files])
+  kubectl(['create', 'secret', 'tls', 'certificate', there, '--cert=/run/tls.crt', '--key=/run/tls.key'])
 
-  run('helm', ['install', 'dbcluster', there, ...withValues(INSTALLED)])
+  run('helm', ['install', 'dbcluster', there, ...withValues([...INSTALLED, ...more])])
   const template = () => JSON.stringify(get('statefulsets')[0].spec.template)
   const before = template()
-  run('helm', ['upgrade', 'dbcluster', there, ...withValues([...INSTALLED, 'replicas=5'])])
+  run('helm', ['upgrade', 'dbcluster', there, ...withValues([...INSTALLED, ...more, 'replicas=5'])])
   if (template() !== before) throw new Error('scaling has changed the template of the pods')
   // No pod is ever ready here, so all five exist only if they start in parallel.
   await until('five nodes and a gateway', () => get('pods').length === 6)
-  for (const [at, { metadata }] of get('pods').entries()) {
-    const target = { kind: 'Node', name: machines[at % machines.length].name }
-    const binding = JSON.stringify({ apiVersion: 'v1', kind: 'Binding', metadata: { name: metadata.name }, target })
-    kubectl(['create', `--raw=/api/v1/namespaces/${namespace}/pods/${metadata.name}/binding`, '--filename=-'], binding)
-  }
+  for (const [at, pod] of get('pods').entries()) bind(pod, machines[at % machines.length].name)
   return { pods: get('pods'), secrets: get('secrets'), services: get('services') }
 }

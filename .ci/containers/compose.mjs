@@ -1,5 +1,7 @@
+import { execFile } from 'node:child_process'
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { promisify } from 'node:util'
 import { attempt, run } from '../check-report.mjs'
 import { podman } from './engine.mjs'
 
@@ -20,6 +22,12 @@ export class Compose {
   /** @param secrets the output of `dbcluster keys secret` */
   writeSecrets(secrets) {
     writeFileSync(join(this.#folder, '.env'), `${secrets}\n`)
+  }
+
+  /** Runs a script of the guide in the folder. It may take minutes, so this process goes on meanwhile. */
+  type(script) {
+    const text = script.replaceAll('docker compose', 'docker-compose')
+    return promisify(execFile)('sh', ['-c', text], { cwd: this.#folder, timeout: 900_000 })
   }
 
   compose(...args) {

@@ -11,8 +11,17 @@ export const kubectl = (args, input) => run('kubectl', args, { input, stdio: 'pi
 export const create = (...objects) =>
   kubectl(['create', '--filename=-'], objects.map((one) => JSON.stringify({ apiVersion: 'v1', ...one })).join('\n'))
 
+/** Puts a pod on a machine, in place of a scheduler. */
+export const bind = ({ metadata: { namespace, name } }, machine) => {
+  const binding = { apiVersion: 'v1', kind: 'Binding', metadata: { name }, target: { kind: 'Node', name: machine } }
+  kubectl(
+    ['create', `--raw=/api/v1/namespaces/${namespace}/pods/${name}/binding`, '--filename=-'],
+    JSON.stringify(binding),
+  )
+}
+
 /**
- * Starts etcd, the API server of Kubernetes, and the controllers that create pods, all on loopback. No scheduler or kubelet runs.
+ * Starts etcd, the API server of Kubernetes, and the controllers of pods and budgets, all on loopback. No scheduler or kubelet runs.
  * `kubectl` and `helm` find the server through the environment.
  * @returns the function that stops them
  */
@@ -62,7 +71,7 @@ export const startControlPlane = async (parent) => {
     if (ended !== undefined) throw new Error(readFileSync(ended.log, 'utf8').slice(-2_000))
     return attempt('kubectl', ['get', '--raw=/readyz']).status === 0
   })
-  const controllers = '--controllers=statefulset,deployment,replicaset,serviceaccount'
+  const controllers = '--controllers=statefulset,deployment,replicaset,serviceaccount,disruption'
   start('kube-controller-manager', `--kubeconfig=${config}`, controllers, '--leader-elect=false', '--secure-port=0')
   return () => {
     for (const { child } of children) child.kill('SIGKILL')

@@ -1,8 +1,13 @@
 import { randomUUID } from 'node:crypto'
-import { chmodSync, chownSync, mkdirSync, statSync, writeFileSync } from 'node:fs'
+import { once } from 'node:events'
+import { chmodSync, chownSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import http from 'node:http'
+import https from 'node:https'
 import { isIPv6 } from 'node:net'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { attempt } from '../check-report.mjs'
+import { until } from '../machines/start-machines.mjs'
 import { addressOf, podman } from './engine.mjs'
 
 const NETWORKS = {
@@ -40,7 +45,8 @@ export class Pods {
     return `data-${name}`
   }
 
-  start(names) {
+  /** @param options further ones for podman */
+  start(names, options = []) {
     for (const name of names) {
       const pod = this.#pod(name)
       const [container] = pod.spec.containers
@@ -54,6 +60,7 @@ export class Pods {
         '--network=pods',
         // A kubelet ignores the image's HEALTHCHECK.
         '--no-healthcheck',
+        ...options,
         ...(name === this.gateway ? [`${this.#network.option}=${this.#network.gateway}`] : this.#aliases(pod)),
         ...securityOptions({ ...pod.spec.securityContext, ...container.securityContext }),
         ...container.volumeMounts.map((mount) => this.#mount(pod, mount)),
@@ -68,15 +75,52 @@ export class Pods {
 
   /** Whether all probes of the pod pass. */
   async isReady(name) {
-    const [{ ports, startupProbe, livenessProbe, readinessProbe }] = this.#pod(name).spec.containers
-    for (const { httpGet, timeoutSeconds } of [startupProbe, livenessProbe, readinessProbe].filter(Boolean)) {
-      const { containerPort } = ports.find((port) => port.name === httpGet.port)
-      const url = urlOf(this.#addresses.get(name), containerPort) + httpGet.path
-      const response = await fetch(url, { signal: AbortSignal.timeout(timeoutSeconds * 1_000) }).catch(() => undefined)
-      await response?.body?.cancel()
-      if (response?.ok !== true) return false
-    }
+    const [{ startupProbe, livenessProbe, readinessProbe }] = this.#pod(name).spec.containers
+    for (const { httpGet, timeoutSeconds } of [startupProbe, livenessProbe, readinessProbe].filter(Boolean))
+      if ((await this.get(name, httpGet, timeoutSeconds)).status !== 200) return false
     return true
+  }
+
+  /** Requests a path at a named port of a pod. With HTTPS, the pod must have the certificate of its secret. */
+  async get(name, { port, path, scheme = 'HTTP' }, timeoutSeconds = 10) {
+    const { containerPort } = this.#pod(name).spec.containers[0].ports.find((one) => one.name === port)
+    const signal = AbortSignal.timeout(timeoutSeconds * 1_000)
+    const options = { host: this.#addresses.get(name), port: containerPort, path, signal, agent: false }
+    const trust = { ca: this.#secret('certificate')['tls.crt'], servername: 'dbcluster' }
+    const request = scheme === 'HTTPS' ? https.get({ ...options, ...trust }) : http.get(options)
+    return once(request, 'response')
+      .then(async ([response]) => ({ status: response.statusCode, body: await text(response) }))
+      .catch((error) => ({ body: error.message }))
+  }
+
+  /** @returns the faults of pods that must serve HTTPS, and nothing else, to applications */
+  async tlsFaults(names) {
+    const faults = []
+    for (const name of names)
+      for (const scheme of ['HTTPS', 'HTTP']) {
+        const { status, body } = await this.get(name, { port: 'https', path: '/readyz', scheme })
+        if ((status === 200) !== (scheme === 'HTTPS')) faults.push(`${name} with ${scheme}: ${status} ${body}`)
+      }
+    return faults
+  }
+
+  /** Restarts a pod whose resolver still has its old address, and then lets the resolver forget that. @returns the faults */
+  async restartWithOldName(name) {
+    const old = this.#addresses.get(name)
+    const host = this.#variables(this.#pod(name)).DBCLUSTER_NODE__ADVERTISE_ADDRESS
+    this.stop(name)
+    podman('rm', name)
+    this.start([name], [`--add-host=${host}:${old}`])
+    const readiness = () => this.get(name, { port: 'metrics', path: '/readyz' })
+    let response
+    await until('a reason that names the old address', async () => {
+      response = await readiness()
+      return response.status === 200 || response.body.includes(`leads to ${old}`)
+    })
+    const hosts = podman('inspect', '--format={{.HostsPath}}', name)
+    writeFileSync(hosts, readFileSync(hosts, 'utf8').replace(host, 'forgotten'))
+    await until(`the readiness of ${name}`, () => this.isReady(name))
+    return response.status === 200 ? [`${name} was ready while its name led to ${old}`] : []
   }
 
   stop(name) {

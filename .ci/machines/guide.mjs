@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { copyFileSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ROOT, run } from '../check-report.mjs'
-import { rqlitedPath } from '../rqlited-path.mjs'
+import { embeddedPackages, rqlitedPath } from '../rqlited-path.mjs'
 
 /** The blocks of one section of docs/production.md that name a machine (`sh on=10.0.0.1`), in their order. */
 export const blocksOf = (heading) => {
@@ -31,6 +31,12 @@ export class Reader {
   /** Gives a machine the package and the archive of rqlite. */
   copyFiles(address) {
     run('scp', ['dist/dbcluster.tgz', '/run/release/rqlite.tar.gz', `root@${address}:`])
+  }
+
+  /** Adds the optional packages that npm installs beside dbcluster if it reaches a registry. */
+  copyEmbedded(address) {
+    const folder = this.type(address, 'npm root --global').trim()
+    run('scp', ['-rp', ...embeddedPackages(), `root@${address}:${folder}`])
   }
 
   /** Runs a script on a machine. @returns its output */
