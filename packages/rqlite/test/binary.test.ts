@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
 import {
   describeFrom,
   describeRqlited,
+  type FindRqlitedInit,
   findRqlited,
   type ReplicaSpec,
   type RqliteBinary,
@@ -198,12 +199,25 @@ describe('finding it', () => {
     await expect(found).rejects.toMatchObject({ code: 'RQLITED_NOT_FOUND', message: expect.stringContaining('other') })
   })
 
-  test('the embedded one is refused for Raft ports beyond loopback unless it is allowed', async () => {
-    await expect(findRqlited({ openRaftHost: '10.0.0.1' })).rejects.toMatchObject({
+  test.each([
+    ['8', 'embedded'],
+    ['8', 'configured'],
+    ['v8.43.2', 'configured'],
+    ['v8.43.2', 'path'],
+  ])('rqlite %s (%s) is refused for Raft ports beyond loopback unless it is allowed', async (version, source) => {
+    const path = await put()
+    const where = { configuredPath: source === 'configured' ? path : '', pathEnv: source === 'path' ? directory : '' }
+    const flags = await help('help-8.26')
+    const select = async (init: FindRqlitedInit, as = version) =>
+      describeFrom(await findRqlited({ ...where, ...init }), `rqlited ${as} linux amd64`, flags)
+    await expect(select({ openRaftHost: '10.0.0.1' })).rejects.toMatchObject({
       code: 'RQLITED_REFUSED',
       message: expect.stringContaining('10.0.0.1'),
+      hint: expect.stringContaining('rqlite.allow_embedded'),
     })
-    expect((await findRqlited({ openRaftHost: '10.0.0.1', allowEmbedded: true })).source).toBe('embedded')
+    expect((await select({ openRaftHost: '10.0.0.1', allowEmbedded: true })).major).toBe(8)
+    expect((await select({})).major).toBe(8)
+    expect((await select({ openRaftHost: '10.0.0.1' }, 'v8.43.3')).version).toBe('8.43.3')
   })
 
   test('the embedded one is refused in production unless it is allowed', async () => {

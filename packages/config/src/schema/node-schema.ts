@@ -166,7 +166,7 @@ const RqliteSection = section('The rqlited processes.', {
   }),
   allow_embedded: flag({
     default: false,
-    description: 'If true, the node may use the embedded rqlited beyond loopback, or with NODE_ENV `production`.',
+    description: 'Allows rqlite before 8.43.3 beyond loopback, and the embedded rqlited with NODE_ENV `production`.',
   }),
   quiet: flag({
     default: true,

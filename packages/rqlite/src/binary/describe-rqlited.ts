@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process'
 import { DbClusterError } from '@dbcluster/protocol'
 import { capabilitiesOf, parseFlags, parseVersion, type RqliteCapabilities } from './capabilities.js'
 import type { FoundRqlited } from './find-rqlited.js'
-import { RECOMMENDED_RQLITE } from './versions.js'
+import { howToGetRqlite, RECOMMENDED_RQLITE } from './versions.js'
 
 /** One rqlited binary: where it is and what it can do. */
 export interface RqliteBinary {
@@ -28,7 +28,8 @@ const ANSWER_LIMIT_MS = 10_000
 
 /**
  * Asks a binary what it is (`-version`, `-h`).
- * @throws DbClusterError `RQLITED_REFUSED` when it doesn't answer like rqlited, or is of another major than 8 to 10
+ * @throws DbClusterError `RQLITED_REFUSED` when it doesn't answer like rqlited, is of another major than 8 to 10, or would let anyone
+ * into Raft ports beyond loopback
  */
 export const describeRqlited = async (found: FoundRqlited): Promise<RqliteBinary> => {
   const [version, help] = await Promise.all([outputOf(found.path, '-version'), outputOf(found.path, '-h')])
@@ -56,6 +57,8 @@ export const describeFrom = (found: FoundRqlited, versionOutput: string, help: s
       details: { path: found.path, major: version.major },
     })
   }
+  const capabilities = capabilitiesOf(version, flags)
+  if (found.openRaftHost !== undefined && !capabilities.checksRaftClients) throw openRaftPorts(found)
   const { major, minor, patch, exact } = version
   const sqliteVersion = /\bsqlite(\d[\d.]*)/.exec(versionOutput)?.[1]
   return {
@@ -64,8 +67,21 @@ export const describeFrom = (found: FoundRqlited, versionOutput: string, help: s
     major,
     ...(sqliteVersion === undefined ? {} : { sqliteVersion }),
     embedded: found.source === 'embedded',
-    capabilities: capabilitiesOf(version, flags),
+    capabilities,
   }
+}
+
+const openRaftPorts = ({ path, source, openRaftHost }: FoundRqlited): DbClusterError => {
+  const what = source === 'embedded' ? `the embedded rqlited ${path}` : path
+  const danger = `any machine that reaches its Raft ports on ${openRaftHost} could change the databases`
+  return new DbClusterError(
+    'RQLITED_REFUSED',
+    `${what} is older than rqlite 8.43.3, and refused beyond loopback: ${danger}`,
+    {
+      hint: `${howToGetRqlite(process.platform, process.arch)}, and name it in \`rqlite.path\`; or accept the risk with \`rqlite.allow_embedded: true\``,
+      details: { path },
+    },
+  )
 }
 
 /** Both output streams: Go's flag package writes its help to stderr. */
