@@ -38,6 +38,17 @@ test.each([
   })
 })
 
+test.each([
+  ['\n', 'a\r\nb\rc\n', 'a\r\nb\rc\n'],
+  ['\r\n', 'a\r\nb\rc\n', 'a\nb\rc\n'],
+])('a file whose lines end with %j keeps other line ends in its strings', async (end, written, kept) => {
+  const textOf = (value: string, end: string) => `-- it's${end}A;${end}B${end}('${value}', "${value}")${end}C;${end}D`
+  const { statements, sha256 } = await prepare(textOf(written, end))
+  expect(statements.map(({ sql }) => sql)).toEqual(['A', `B\n('${kept}', "${kept}")\nC`, 'D'])
+  // Databases have stored the hash of the text with line feeds.
+  expect(sha256).toBe((await prepare(textOf('a\nb\nc\n', '\n'))).sha256)
+})
+
 test('white space counts only inside of quotes', async () => {
   const { sha256 } = await prepare("INSERT INTO t VALUES('a b')")
   expect((await prepare("INSERT  INTO t /**/ VALUES (\n'a b' ) ;")).sha256).toBe(sha256)

@@ -239,6 +239,43 @@ describe('a file that rebuilds a table with a trigger', () => {
     expect(await triggers()).toEqual(left)
   })
 
+  const [BEGUN, FINISHED] = [REBUILD.replace(/; ALTER.*/, ''), '\nALTER TABLE n RENAME TO items']
+  const SET_ASIDE = 'ALTER TABLE items RENAME TO o; CREATE TABLE items (a)'
+  const OTHER = 'CREATE TABLE other (a)'
+
+  test.each([
+    ['a rename follows', [BEGUN, FINISHED], '2'],
+    ['a rename follows later', [BEGUN, OTHER, FINISHED], '2'],
+    ['a new table follows', ['\nDROP TABLE items', 'CREATE TABLE items (a)'], '2'],
+    ['the old table was renamed before', [SET_ASIDE, OTHER, '\nDROP TABLE o'], '4'],
+  ])('is refused over several files: %s', async (_, files, migration) => {
+    await expect(apply(FIRST, ...files)).rejects.toMatchObject({
+      code: 'CONFLICT',
+      details: { migration, line: 2, table: 'items', triggers: ['logs'] },
+    })
+    expect(await triggers()).toEqual(['Logs'])
+  })
+
+  test('is refused at its second file if the first one ran before that was written', async () => {
+    await apply(FIRST, BEGUN)
+    await expect(apply(FIRST, BEGUN, FINISHED)).rejects.toMatchObject({
+      code: 'CONFLICT',
+      details: { migration: '3', line: 2, triggers: ['logs'] },
+    })
+    await apply(FIRST, BEGUN, `${FINISHED}; ${TRIGGER}`)
+    expect(await triggers()).toEqual(['Logs'])
+  })
+
+  test.each([
+    ['the last one creates the trigger', [BEGUN, `${FINISHED}; ${TRIGGER}`], ['Logs']],
+    ['the last one drops the trigger', [BEGUN, `DROP TRIGGER IF EXISTS logs; ${FINISHED}`], []],
+    ['the first one moves the trigger', [`${SET_ASIDE}; DROP TRIGGER logs; ${TRIGGER}`, 'DROP TABLE o'], ['Logs']],
+    ['a much later one uses the name again', ['DROP TABLE items', OTHER, 'CREATE TABLE items (b)'], []],
+  ])('runs over several files if %s', async (_, files, left) => {
+    await apply(FIRST, ...files)
+    expect(await triggers()).toEqual(left)
+  })
+
   test('may leave the trigger to a later file only while the table is empty', async () => {
     await expect(apply(FIRST, REBUILD, TRIGGER)).rejects.toMatchObject({ code: 'CONFLICT' })
     await given('DELETE FROM items')

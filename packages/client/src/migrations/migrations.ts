@@ -123,7 +123,7 @@ const apply = async (
       const sent = { ledger, ...call }
       const keys = () =>
         peeking(options, async (read) => {
-          await checkTriggers(db, [next, ...list.slice(list.indexOf(next) + 1)], read)
+          await checkTriggers(db, { list, at: list.indexOf(next) }, read)
           return keepsForeignKeys(db, next, read)
         })
       const result: Awaited<ReturnType<typeof run>> = await (toRecord.length > 0

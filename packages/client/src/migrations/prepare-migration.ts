@@ -55,8 +55,8 @@ export const prepareMigration = async (source: MigrationSource): Promise<Checked
     const cause = `it has ${content.length} bytes, and no request may have more than ${LIMITS.requestMaxBytes}`
     throw fileError({ file }, cause, 'split it into several files')
   }
-  const text = decodeText(file, content)
-  const all = upStatements(file, text)
+  const { text, lineEnds } = decodeText(file, content)
+  const all = upStatements(file, { text, lineEnds })
   refuseTemplates(source, text, all)
   checkTransactions(file, all)
   const changes = changesOf(all)

@@ -1,3 +1,4 @@
+import type { DecodedText } from './decode-text.js'
 import { fileError } from './file-error.js'
 import { type Position, Sections } from './sections.js'
 
@@ -24,10 +25,9 @@ const SUBSTITUTION = /^--\s*\+goose\s+ENVSUB\s+ON/i
 
 /**
  * Splits a migration into its statements, and leaves out its down sections.
- * @param text with `\n` at the ends of lines
  * @throws DbClusterError `FILE_INVALID` for a quote or comment that is not closed, a special space outside of them, and an unclear mark
  */
-export const upStatements = (file: string, text: string): readonly FileStatement[] => {
+export const upStatements = (file: string, { text, lineEnds }: DecodedText): readonly FileStatement[] => {
   const statements: FileStatement[] = []
   let open: OpenStatement | undefined
   const close = (): void => {
@@ -37,6 +37,7 @@ export const upStatements = (file: string, text: string): readonly FileStatement
   let line = 1
   let beginsLine = true
   const sections = new Sections()
+  const quotedLines = new Set<number>()
   const readComment = (comment: string, position: Position): void => {
     if (SUBSTITUTION.test(comment))
       throw fileError(
@@ -60,11 +61,33 @@ export const upStatements = (file: string, text: string): readonly FileStatement
       }
     }
     const newlines = token.includes('\n') ? token.split('\n').length - 1 : 0
+    if (space === undefined && comment === undefined) for (let at = 0; at < newlines; at++) quotedLines.add(line + at)
     line += newlines
     beginsLine = space !== undefined && (beginsLine || newlines > 0)
   }
   close()
-  return statements
+  return lineEnds.length === 0 ? statements : withWrittenEnds(statements, lineEnds, quotedLines)
+}
+
+/**
+ * A checkout or an editor chooses the line ends of a file, also within its strings. A line end that stands only within strings is data,
+ * and stays as it was written. The tokens keep `\n`, because databases have stored their hash.
+ * @param quotedLines the lines that end within quotes
+ */
+const withWrittenEnds = (
+  statements: readonly FileStatement[],
+  lineEnds: readonly string[],
+  quotedLines: ReadonlySet<number>,
+): readonly FileStatement[] => {
+  const ofFile = new Set(lineEnds.filter((_, at) => !quotedLines.has(at + 1)))
+  return statements.map((statement) => {
+    let at = statement.line - 1
+    const nextEnd = (): string => {
+      const written = lineEnds[at++] ?? '\n'
+      return ofFile.has(written) ? '\n' : written
+    }
+    return { ...statement, sql: statement.sql.replace(/\n/g, nextEnd) }
+  })
 }
 
 interface OpenStatement {
