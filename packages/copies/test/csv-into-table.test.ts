@@ -140,6 +140,14 @@ test('a BOOLEAN column takes TRUE and FALSE as numbers, except from an export', 
   expect(read('"id","on"\r\n1,"TRUE"\r\n', 'id INTEGER, on BOOLEAN').rows).toEqual([{ id: 1n, on: 'TRUE' }])
 })
 
+test.each(['REAL', 'NUMERIC', 'INTEGER'])('two values that become one number in a %s column are reported', (type) => {
+  expect(read('id,n\n1,1.1\n2,1.10\n', `id INTEGER, n ${type}`).notes).toMatch(
+    new RegExp(`"1.1" in the column "n" would be the same number as "1.10".* ${type} and not TEXT`),
+  )
+  expect(read('id,n\n1,1.10\n2,1.25\n', `id INTEGER, n ${type}`).notes).toBe('')
+  expect(read('id,n\n1,1.1\n2,1.10\n', 'id INTEGER, n TEXT').notes).toBe('')
+})
+
 test.each(['+4930123', '12E3'])('%s in a column for numbers is reported', (code) => {
   expect(read(`id,n\n1,${code}\n`, 'id INTEGER, n BIGINT').notes).toContain(
     `"${code}" in the column "n" becomes a number`,

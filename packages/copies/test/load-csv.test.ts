@@ -84,7 +84,11 @@ describe('the same table', () => {
     ['with a line for Excel', `sep=:\n${CLEAN.replaceAll(/,(?! )/g, ':')}`, ''],
     ['with spaces after the separators', CLEAN.replaceAll(/,(?! )/g, ', '), ''],
     ['with a separator at the end of each line', CLEAN.replaceAll('\n', ',\n'), ''],
-    ['with all fields in quotes', '"id","name","price"\r\n"1","Zoë","1234.5"\r\n"2","€, ""x""","0.25"\r\n', ''],
+    [
+      'with all fields in quotes',
+      '"id","name","price"\r\n"1","Zoë","1234.5"\r\n"2","€, ""x""","0.25"\r\n',
+      '"1" in the column "id" was read as a number',
+    ],
     ['below a title', `Sales,,\n,,\n${CLEAN}`, 'the header is in line 3'],
     ['below comments', `# Exported: today, by me\n# Source: shop\n${CLEAN}`, 'the header is in line 3'],
     ['below names of groups', `Details,,Values\n${CLEAN}`, 'the header is in line 2'],

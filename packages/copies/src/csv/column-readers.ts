@@ -25,6 +25,8 @@ export interface ColumnReader {
 export interface FileTraits {
   /** Exactly the texts stand in quotes, as in an export. */
   readonly quotesTexts: boolean
+  /** Each value stands in quotes. An export of texts has that form, and so has the file of a program that also quotes numbers. */
+  readonly quotesAll: boolean
   /** An empty field without quotes is NULL among texts too. */
   readonly hasNulls: boolean
   /** The mark that the user has named. */
@@ -60,22 +62,38 @@ export const readerOfNew = (column: SurveyedColumn, file: FileTraits, merge: Mer
   // Without a fraction, such digits may be a telephone number or an address.
   if (grouped !== undefined && fraction === undefined && file.decimal === undefined)
     return asText(grouped, 'may be a number with thousands, or not (--decimal)')
+  if (file.quotesAll && file.decimal === undefined)
+    file.onNote(
+      `${about(column, first.value)} was read as a number, because all values have quotes; for TEXT, create the table first`,
+    )
   return numberReader(column, file, { mark, type: fraction === undefined ? 'INTEGER' : 'REAL' })
 }
 
-/** The decimal mark of a new column whose fields may become numbers. */
-export const markOfNew = ({ survey }: SurveyedColumn, file: FileTraits): DecimalMark | undefined => {
+/** The decimal mark of a column whose fields may become numbers. @param target undefined for a new column */
+export const markOfNumbers = (
+  { survey }: SurveyedColumn,
+  target: TableColumn | undefined,
+  file: FileTraits,
+): DecimalMark | undefined => {
+  if (target !== undefined)
+    return TEXT_TYPE.test(target.type) || ANY_TYPE.test(target.type) ? undefined : markOf(survey, file)
   if (file.quotesTexts) return '.'
   return survey.texts + survey.blobs > 0 || survey.first.code !== undefined ? undefined : markOf(survey, file)
 }
 
 const INTEGER_TYPE = /^(?:UNSIGNED )?(?:BIG ?|SMALL|TINY|MEDIUM)?INT(?:EGER|\d+)?\b|^NUM|^DEC|MONEY/i
 const REAL_TYPE = /REAL|FLOA|DOUB/i
+const TEXT_TYPE = /CHAR|CLOB|TEXT/i
+const ANY_TYPE = /^$|BLOB|^ANY$/i
 /** A number with a currency, a unit or other signs around it: `$5`, `EUR 5,20`, `(5)`, `5 kg`. */
 const DISGUISED_NUMBER = /^\P{Nd}{0,4}\p{Nd}[\p{Nd}.,．'’\s]*\P{Nd}{0,8}$/u
 
 /** Reads values for a column that exists. @throws DbClusterError `FILE_INVALID` for a value that it would change or misread */
-export const readerOfExisting = (column: SurveyedColumn, target: TableColumn, file: FileTraits): ColumnReader => {
+export const readerOfExisting = (
+  column: SurveyedColumn,
+  { target, merge }: { readonly target: TableColumn; readonly merge: Merge | undefined },
+  file: FileTraits,
+): ColumnReader => {
   const { survey } = column
   const { type, needsValue, isNotNull } = target
   const { empty, text, leadingZero, respelled, truth, beyondReal, beyondInteger } = survey.first
@@ -85,9 +103,8 @@ export const readerOfExisting = (column: SurveyedColumn, target: TableColumn, fi
     throw refuse(empty, 'is no key', 'give the row a key. SQLite assigns only an INTEGER PRIMARY KEY, or a default')
   const asText = (kind: string): ColumnReader =>
     textReader(column, { ...file, hasNulls: file.hasNulls && !isNotNull }, kind)
-  if (/CHAR|CLOB|TEXT/i.test(type)) return asText(file.quotesTexts ? '' : 'TEXT')
-  if (/^$|BLOB|^ANY$/i.test(type))
-    return file.quotesTexts ? exportedReader(column, file, /BLOB/i.test(type)) : asText('')
+  if (TEXT_TYPE.test(type)) return asText(file.quotesTexts ? '' : 'TEXT')
+  if (ANY_TYPE.test(type)) return file.quotesTexts ? exportedReader(column, file, /BLOB/i.test(type)) : asText('')
   const rounded = REAL_TYPE.test(type) ? beyondReal : beyondInteger
   if (rounded !== undefined) throw refuse(rounded, `has more digits than ${type} keeps`, 'declare the column as TEXT')
   const isStrict = INTEGER_TYPE.test(type) || REAL_TYPE.test(type)
@@ -102,6 +119,8 @@ export const readerOfExisting = (column: SurveyedColumn, target: TableColumn, fi
     file.onNote(`${about(column, leadingZero)} loses its leading zeros, because the column is ${type} and not TEXT`)
   if (respelled !== undefined)
     file.onNote(`${about(column, respelled)} becomes a number, because the column is ${type} and not TEXT`)
+  if (merge !== undefined)
+    file.onNote(`${about(column, merge.sample)} ${merge.why}, because the column is ${type} and not TEXT`)
   if (truth !== undefined && /^BOOL/i.test(type) && !file.quotesTexts) return truthReader(column, truth, file)
   const mark = markOf(survey, file)
   if (mark !== undefined && (isStrict || text === undefined)) return numberReader(column, file, { mark, type })

@@ -11,7 +11,7 @@ export interface NumberColumn {
   readonly mark: DecimalMark
 }
 
-/** A number that must stay a text, and the reason for a note. */
+/** A number that only a text keeps apart from another one, and the reason for a note. */
 export interface Merge {
   readonly sample: Sample
   readonly why: string

@@ -5,7 +5,7 @@ import { findEncoding } from '../text/find-encoding.js'
 import { refuseForeignFile } from '../text/foreign-file.js'
 import { lineError, shown } from '../text/line-error.js'
 import { specialSpaceIn } from '../text/special-space.js'
-import { type FileTraits, markOfNew, readerOfExisting, readerOfNew } from './column-readers.js'
+import { type FileTraits, markOfNumbers, readerOfExisting, readerOfNew } from './column-readers.js'
 import type { CsvInit } from './find-dialect.js'
 import type { Header } from './find-header.js'
 import { findMerges } from './find-merges.js'
@@ -49,16 +49,17 @@ export const readCsv = (path: string, init: CsvInit): CsvTable => {
   if (into === undefined && !file.quotesTexts) refuseUnitsRow(survey, header)
   const unguard = isExport && source.start === 3 ? withoutApostrophe : (field: string) => field
   const named = namedColumns(survey, header, init)
-  const guessed = (into === undefined ? named : []).flatMap((column) => {
-    const mark = markOfNew(column, file)
+  const targetOf = (column: { readonly name: string }) => into?.columns.find(({ name }) => name === column.name)
+  const numeric = named.flatMap((column) => {
+    const mark = markOfNumbers(column, targetOf(column), file)
     return mark === undefined ? [] : [{ ...column, mark }]
   })
-  const merges = findMerges(records, guessed, { isTyped: file.quotesTexts, totalsLine: survey.totalsLine })
+  const merges = findMerges(records, numeric, { isTyped: file.quotesTexts, totalsLine: survey.totalsLine })
   const columns = named.flatMap((column) => {
-    const target = into?.columns.find(({ name }) => name === column.name)
+    const [target, merge] = [targetOf(column), merges.get(column.at)]
     if (target?.isGenerated === true) return []
     const reader =
-      target === undefined ? readerOfNew(column, file, merges.get(column.at)) : readerOfExisting(column, target, file)
+      target === undefined ? readerOfNew(column, file, merge) : readerOfExisting(column, { target, merge }, file)
     return [{ ...column, ...reader, name: unguard(column.name), hasEmpty: column.survey.first.empty !== undefined }]
   })
   // An export writes a row of NULLs as a spreadsheet writes an empty row.
@@ -125,10 +126,12 @@ const traitsOf = (
     })
   const [shownMark, second] = MARKS.filter(isShown)
   const usual = dialect.separator === ';' ? undefined : '.'
+  // Some programs put every field in quotes.
+  const quotesTexts = isExport && has('integer', 'real', 'hex', 'literal', 'digits')
   return {
     isExport,
-    // Some programs put every field in quotes.
-    quotesTexts: isExport && has('integer', 'real', 'hex', 'literal', 'digits'),
+    quotesTexts,
+    quotesAll: isExport && !quotesTexts && header.record?.endsWithCrlf === true,
     hasNulls: isExport || has('quotedEmpty'),
     decimal: init.decimal,
     likelyDecimal: dialect.separator !== ',' && shownMark !== undefined && second === undefined ? shownMark : usual,
