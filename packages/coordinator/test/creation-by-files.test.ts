@@ -39,6 +39,35 @@ describe('a database that is created by files', () => {
     expect(all('startReplica').map(({ start }) => start.kind)).toEqual(['restart', 'restart', 'restart'])
   })
 
+  describe.each([true, false])('with wake: %s', (wake) => {
+    /** Creates the database in a network whose fourth node takes no replica, and gets only these messages. */
+    const create = (arriving: RegExp): LocalCluster => {
+      const cluster = LocalCluster.of([...PEERS, 'NodeD'], CONFIG)
+      cluster.pass(5_000)
+      cluster.hold = ({ to, message }) => to === 'NodeD' && !arriving.test(message.type)
+      cluster.node('NodeA').dispatch({ type: 'asked', askId: 'ask', request: { ...ASLEEP, wake } })
+      cluster.run()
+      expect([cluster.node('NodeA').core.usable(NAME)?.name, cluster.node('NodeD').all('writeReplica')]).toEqual([
+        NAME,
+        [],
+      ])
+      return cluster
+    }
+
+    test('is known to each connected node at the answer, also if its news was lost', () => {
+      const cluster = create(/^DATABASE_(?:CREATE|SETTINGS)_REQUEST$/)
+      expect(cluster.node('NodeA').answers.get('ask')).toMatchObject({ ok: true, created: true })
+      expect(cluster.node('NodeD').core.usable(NAME)?.name).toBe(NAME)
+    })
+
+    test('waits a second for a node that is silent', () => {
+      const cluster = create(/^DATABASE_CREATE_REQUEST$/)
+      expect(cluster.node('NodeA').answers.get('ask')).toBeUndefined()
+      cluster.pass(1_100)
+      expect(cluster.node('NodeA').answers.get('ask')).toMatchObject({ ok: true, created: true })
+    })
+  })
+
   test('is a success although it cannot wake, because it exists (I15)', () => {
     const { cluster, ask } = start()
     for (const node of cluster.nodes.values()) node.rqlited = 'hangs'

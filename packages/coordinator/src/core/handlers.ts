@@ -71,8 +71,8 @@ const MESSAGES: { readonly [T in NodeMessageType]: MessageHandler<T> } = {
   DATABASE_DELETE_REQUEST: ({ voting }, from, message) => voting.onDelete(from, message),
   DATABASE_DELETE_RESPONSE: ({ deletions }, from, message) => deletions.onResponse(from, message),
   DATABASE_SETTINGS_REQUEST: fromMember(({ settings }, from, message) => settings.onRequest(from, message)),
-  DATABASE_SETTINGS_RESPONSE: fromMember(({ settings, tombstones }, from, message) => {
-    for (const part of [settings, tombstones]) part.onResponse(from, message)
+  DATABASE_SETTINGS_RESPONSE: fromMember(({ settings, tombstones, firstWakes }, from, message) => {
+    for (const part of [settings, tombstones, firstWakes]) part.onResponse(from, message)
   }),
   DATABASE_IDLE_NOTIFICATION: toReplica(onIdleOrEviction),
   DATABASE_STAYS_AWAKE: ({ replicas, places }, _from, message) => {
