@@ -73,6 +73,33 @@ describe('without a store for backups', () => {
     expect(await restore(world)).toMatchObject({ rows: 2 })
   })
 
+  describe('the only replica that is left of three', () => {
+    const leftWith = (lateMs: number, members: readonly string[]): World => {
+      const record = { ...recordOf('app_users', [HERE, 'b', 'c']), deleted: true }
+      const world = worldWith({ records: [{ ...record, lifeEnd: { generation: 1, atMs: END_MS - lateMs } }] })
+      const { coordinator, network } = world.components
+      Object.assign(coordinator, { roster: { members: [HERE, ...members].map((peerId) => ({ peerId })) } })
+      Object.assign(network, { connectedPeers: () => [] })
+      return world
+    }
+
+    test.each([
+      ['the other nodes are down', 0, ['b', 'c']],
+      ['its node was away at the deletion', 8 * 86_400_000, []],
+    ])('is restored only by its time if %s', async (_, lateMs, members) => {
+      const world = leftWith(lateMs, members)
+      await expect(restore(world)).rejects.toMatchObject({
+        code: 'CONFLICT',
+        hint: expect.stringContaining('--at 2026-12-17T00:00:00.000Z'),
+      })
+      expect(await restore(world, END_MS)).toMatchObject({ rows: 2 })
+    })
+
+    test('is restored if it has seen the deletion, and the other nodes have left', async () => {
+      expect(await restore(leftWith(1_000, []))).toMatchObject({ rows: 2 })
+    })
+  })
+
   test('a network below its level does not take a database with integer_arguments', async () => {
     const requireLevel = (level: number): void => {
       if (level > 3) throw new DbClusterError('UPGRADE_REQUIRED', 'a node is too old')

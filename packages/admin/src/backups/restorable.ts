@@ -1,8 +1,16 @@
 import { type Backup, hasHadTable, type Restorable, restorableFrom } from '@dbcluster/backup'
-import { type BackupInfo, type DatabaseRecord, internalName, type OperationResults } from '@dbcluster/protocol'
+import {
+  type BackupInfo,
+  chooseBackup,
+  type DatabaseRecord,
+  internalName,
+  type Moment,
+  type OperationResults,
+} from '@dbcluster/protocol'
 import { holdersOf, peerAnswers, type RequestContext } from '@dbcluster/replica'
 import type { AdminComponents } from '../components.js'
 import { checkedOwnPastOf, firstGenerationOf, ownPastOf } from './own-past.js'
+import { refuseStaleCopy } from './stale-copy.js'
 
 /** What a node needs to find the copies of a database. */
 export type RestorableComponents = Pick<AdminComponents, 'backups' | 'coordinator' | 'network' | 'removedReplicas'>
@@ -33,11 +41,12 @@ export const restorableOf = async (
 /**
  * Like {@link restorableOf}, but first waits until the replicas of a deleted or replaced database are in quarantine.
  * Without the wait, the list would omit replicas that are still stopping, which may hold the only copy of the latest writes.
+ * @throws DbClusterError `CONFLICT` if the moment leads to a replica that may be out of date, and is not that replica's own time
  */
 export const restorableOnceRemoved = async (
   node: RestorableComponents,
   context: RequestContext,
-  database: string,
+  { database, atMs = Number.POSITIVE_INFINITY, before }: Moment & { readonly database: string },
 ): Promise<readonly Restorable[]> => {
   const { deadline, hops } = context
   const spareMs = Math.max(deadline.leftMs() - REMOVAL_WITHIN_MS, deadline.leftMs() / 2)
@@ -46,8 +55,14 @@ export const restorableOnceRemoved = async (
     const record = node.coordinator.record(internalName(context.principal.app, database))
     const found = await find(node, context, database)
     const isFirstOwn = record?.decree.generation === firstGenerationOf(context.principal, database) && !record?.deleted
-    if (hops > 0 || isFirstOwn || !isBeingRemoved(node, record, found) || deadline.leftMs() <= spareMs)
-      return usable(node, context, found)
+    if (hops > 0 || isFirstOwn || !isBeingRemoved(node, record, found) || deadline.leftMs() <= spareMs) {
+      const copies = await usable(node, context, found)
+      const infos = copies.map(({ info }) => info)
+      const copy = hops === 0 && before === undefined ? chooseBackup(infos, atMs) : undefined
+      if (record !== undefined && copy?.quarantine !== undefined && Date.parse(copy.taken_at) !== atMs)
+        refuseStaleCopy(node, record, { ...found, copy })
+      return copies
+    }
     await deadline.pause(REMOVAL_POLL_MS)
   }
 }

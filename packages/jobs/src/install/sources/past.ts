@@ -138,7 +138,7 @@ const findPast = async (
   const shipped = network === undefined ? await shipLastWrites(node, context, database) : undefined
   const copies =
     network === undefined
-      ? await restorableOnceRemoved(node, context, database)
+      ? await restorableOnceRemoved(node, context, operation)
       : await ofNetwork(node, context, { network, name })
   await shipQuarantined(node, context, database, copies)
   const wanted = {
