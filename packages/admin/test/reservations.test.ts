@@ -35,6 +35,7 @@ const content = { keys: [{ id: 'k1', revoked: true }], databases: NAMES.map((nam
 const backups = {
   networks: { find: async () => ({ network: LOST, takenAtMs: 0, content }) },
   listOf: async () => [],
+  catalog: () => ({ read: async () => ({}) }),
   historyReader: { plan: async () => ({ copy: { info: {}, stored: { network: LOST } }, notes: [] }) },
   fetch: async (_: unknown, to: string, signal: AbortSignal) => {
     const from = join(folder, 'dump.sql')

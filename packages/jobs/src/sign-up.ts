@@ -15,7 +15,6 @@ import {
 import type { RequestContext } from '@dbcluster/replica'
 import { withGeneration } from './begin-job.js'
 import { checkUnreserved } from './install/check-unreserved.js'
-import { endEarlierKeys } from './install/ended-keys.js'
 import { readFirstSettings } from './install/first-settings.js'
 import { Install } from './install/install.js'
 import { nameTaken } from './install/plan.js'
@@ -142,7 +141,6 @@ class SignUpRequest {
   async #runJob(source: Source): Promise<void> {
     const { principal, deadline } = this.#context
     await this.#install.check()
-    await endEarlierKeys(this.#node, principal, { database: this.#operation.database })
     if (this.#runningJob() !== undefined) return this.#followJob(source)
     return this.#node.jobs.inTurn(holderOf(principal), deadline, () => this.#followJob(source))
   }

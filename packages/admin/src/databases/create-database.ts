@@ -11,6 +11,8 @@ import type { RequestContext } from '@dbcluster/replica'
 import type { AuditTrail } from '../audit-trail.js'
 import type { AdminComponents } from '../components.js'
 import { notFound } from '../find-database.js'
+import { endEarlierKeys } from '../keys/ended-keys.js'
+import type { KeyListComponents } from '../keys/keys.js'
 import type { JobListComponents } from '../list-jobs.js'
 import type { CreationQueue } from './creation-queue.js'
 
@@ -18,7 +20,9 @@ type QuotaComponents = Pick<AdminComponents, 'admission' | 'coordinator'>
 
 /** Returns a database. Creates a missing one, if the credential allows that and it was not erased. @throws DbClusterError `DATABASE_NOT_FOUND`, `QUOTA_EXCEEDED` */
 export const ensureDatabase = async (
-  node: QuotaComponents & JobListComponents & { readonly trail: AuditTrail; readonly creations: CreationQueue },
+  node: QuotaComponents &
+    JobListComponents &
+    KeyListComponents & { readonly trail: AuditTrail; readonly creations: CreationQueue },
   context: RequestContext,
   database: string,
 ): Promise<EnsuredDatabase> => {
@@ -29,9 +33,11 @@ export const ensureDatabase = async (
   checkMayCreate(context, database)
   checkNotErased(coordinator.record(name), database)
   try {
-    const ensuring = node.creations.run(context, database, () => {
-      if (coordinator.database(name) === undefined)
+    const ensuring = node.creations.run(context, database, async () => {
+      if (coordinator.database(name) === undefined) {
         checkQuota(context.principal.app, quotaOf(node, name, node.jobs.running()))
+        if (coordinator.record(name) !== undefined) await endEarlierKeys(node, context.principal, { database })
+      }
       return coordinator.ask({ kind: 'ensure', name })
     })
     const made = await context.deadline.wait(ensuring)

@@ -22,3 +22,9 @@ export const readFirstSettings = (
     hint: 'set it afterwards: the nodes must first confirm that they have places to keep the database awake',
   })
 }
+
+/** Defers the setting "never sleep" until after the creation. Otherwise the creation could fail for lack of room for an always-awake database. */
+export const splitSettings = (settings: SettingValues): Record<'first' | 'later', SettingValues> => {
+  const { hibernation_timeout, ...first } = settings
+  return hibernation_timeout === 0 ? { first, later: { hibernation_timeout } } : { first: settings, later: {} }
+}

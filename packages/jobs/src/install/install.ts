@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import {
   type AdminComponents,
   type JobListComponents,
+  type KeyListComponents,
   quotaOf,
   requireSettings,
   resumeKeys,
@@ -28,7 +29,8 @@ import type { JobContext, Stage, StartJob } from '../work.js'
 import { nextBranchPoints } from './branch-point.js'
 import { checkUnreserved, type UnreservedComponents } from './check-unreserved.js'
 import { hasTables, runOwn, seedDatabase, seedIfEmpty } from './empty-target.js'
-import { lifeIn } from './other-life.js'
+import { splitSettings } from './first-settings.js'
+import { prepareLife } from './other-life.js'
 import { awaitDecision, INSTALLED, seedOf } from './outcome.js'
 import { type InstallPlan, type InstallRequest, planInstall, type Situation } from './plan.js'
 import { type SeedSchema, type SeedSchemaComponents, seedSchema } from './seed-schema.js'
@@ -38,6 +40,7 @@ import { type FenceComponents, TargetFence } from './target-fence.js'
 /** What an {@link Install} needs from the node. */
 export type InstallComponents = UnreservedComponents &
   FenceComponents &
+  KeyListComponents &
   JobListComponents &
   SeedSchemaComponents &
   Pick<AdminComponents, 'admission' | 'backups' | 'copies' | 'maxSizeBytes' | 'nowMs' | 'replicas' | 'seedsDirectory'>
@@ -153,7 +156,7 @@ export class Install {
       ...(Object.keys(first).length > 0 && { settings: first }),
       ...(this.#request.signUp && { signUp: this.#request.signUp }),
       ...(fetched.isChecked && { isChecked: true }),
-      ...lifeIn(fetched, coordinator.level),
+      ...(await prepareLife(this.#node, this.#context.principal, { database: this.#request.target, fetched })),
       ...(this.#request.wake === false && settings.hibernation_timeout !== 0 && { wake: false }),
     }
     signal.throwIfAborted()
@@ -292,9 +295,3 @@ const leftUndone = (name: string, indexes: readonly string[], later: SettingValu
       `The job was interrupted, and may not have restored ${key}. \`dbcluster db set ${name}\` shows and changes it`,
   ),
 ]
-
-/** Defers the setting "never sleep" until after the creation. Otherwise the creation could fail for lack of room for an always-awake database. */
-const splitSettings = (settings: SettingValues): Record<'first' | 'later', SettingValues> => {
-  const { hibernation_timeout, ...first } = settings
-  return hibernation_timeout === 0 ? { first, later: { hibernation_timeout } } : { first: settings, later: {} }
-}

@@ -2,15 +2,26 @@
  * Keeps the data of one life of a name from the credentials of another. Such data never continues the life that has the name:
  * the install is refused, or it begins a new life.
  */
-import { backupsOf, isRestoredFrom, type KeyListComponents, type StoreComponents } from '@dbcluster/admin'
+import {
+  backupsOf,
+  endEarlierKeys,
+  isRestoredFrom,
+  type KeyListComponents,
+  type StoreComponents,
+} from '@dbcluster/admin'
 import type { Backup } from '@dbcluster/backup'
 import type { CallerRequest } from '@dbcluster/coordinator'
 import { branchPointsOf } from '@dbcluster/metadata/internal'
-import { type DatabaseRecord, DbClusterError, internalName, splitInternalName } from '@dbcluster/protocol'
+import {
+  type DatabaseRecord,
+  DbClusterError,
+  internalName,
+  type Principal,
+  splitInternalName,
+} from '@dbcluster/protocol'
 import { isOfLife, LIFE_END_LEVEL, type LifeMark } from '@dbcluster/protocol/internal'
 import type { RequestContext } from '@dbcluster/replica'
 import { isKnownEmpty, type TargetComponents } from './empty-target.js'
-import { endEarlierKeys } from './ended-keys.js'
 import type { Fetched, Source } from './sources/source.js'
 
 /** Where an install takes its data, and where it puts them. */
@@ -35,7 +46,7 @@ const NEW_LIFE =
  * @returns a source that throws `CONFLICT` otherwise
  */
 export const withinLife =
-  (node: TargetComponents & KeyListComponents, context: RequestContext, move: Move, source: Source): Source =>
+  (node: TargetComponents, context: RequestContext, move: Move, source: Source): Source =>
   async (to, job) => {
     const recordOf = (database: string) => node.coordinator.record(internalName(context.principal.app, database))
     const life = lifeOfTarget(move, recordOf(move.database))
@@ -51,16 +62,27 @@ export const withinLife =
     if (target !== undefined && isOwn(target, life)) return fetched
     const notes = target && { notes: [...(fetched.report.notes ?? []), NEW_LIFE] }
     const resumes = 'generation' in life ? life.generation : undefined
-    if (resumes !== undefined) await endEarlierKeys(node, context.principal, { database: move.as, resumes })
     const earlierEndMs = 'network' in life ? life.earlierEndMs : undefined
     return { ...fetched, beginsLife: true, resumes, earlierEndMs, report: { ...fetched.report, ...notes } }
   }
 
-/** What the coordinator needs to know of the life that a file begins. @param level that of the network */
-export const lifeIn = ({ beginsLife, earlierEndMs }: Fetched, level: number): Partial<CallerRequest<'seed'>> => ({
-  ...(beginsLife && { beginsLife }),
-  ...(earlierEndMs && level >= LIFE_END_LEVEL && { earlierEndMs }),
-})
+/**
+ * Ends the keys of other owners, if a file is about to begin a life of its name.
+ * @returns what the coordinator needs to know of that life
+ */
+export const prepareLife = async (
+  node: KeyListComponents,
+  principal: Principal,
+  { database, fetched }: { readonly database: string; readonly fetched: Fetched },
+): Promise<Partial<CallerRequest<'seed'>>> => {
+  const { beginsLife, resumes, earlierEndMs } = fetched
+  if (beginsLife || node.coordinator.database(internalName(principal.app, database)) === undefined)
+    await endEarlierKeys(node, principal, { database, resumes })
+  return {
+    ...(beginsLife && { beginsLife }),
+    ...(earlierEndMs && node.coordinator.level >= LIFE_END_LEVEL && { earlierEndMs }),
+  }
+}
 
 /** The life of the target's name that the data has come from, if any. */
 const lifeOfTarget = ({ database, as, past }: Move, source: DatabaseRecord | undefined): PastLife | undefined => {

@@ -97,7 +97,7 @@ export const branch = async (
 
 /** Replaces a database with a copy of the current state of another database. */
 export const promote = async (
-  node: InstallComponents & PresentComponents & PastComponents,
+  node: InstallComponents & PresentComponents,
   context: RequestContext,
   { start, database, as, force = false }: JobOrder<'promote'>,
 ): Promise<TransferStatus> => {

@@ -86,6 +86,27 @@ test('the key of a later owner ends when the rows of an earlier one return to th
   await expect(read()).rejects.toMatchObject({ code: 'UNAUTHENTICATED' })
 })
 
+test.each<[string, (name: string) => Promise<unknown>]>([
+  ['request', (name) => cluster.client(0).database(name)],
+  ['import', (name) => cluster.client(0).databases.import(name, 'CREATE TABLE t (a);')],
+])(
+  'a list key does not open the database that the %s of another credential makes under its name',
+  async (name, make) => {
+    const client = cluster.client(0)
+    await client.database(name)
+    const [ended, creator] = await Promise.all(
+      [1, 2].map(() => client.keys.create({ databases: [name], scope: 'write' })),
+    )
+    const read = async (key?: string) => (await cluster.client(0, key).database(name)).query('SELECT 1')
+    await client.databases.delete(name)
+    await read(creator?.key)
+    await expect(read(ended?.key)).rejects.toMatchObject({ code: 'UNAUTHENTICATED' })
+    await client.databases.delete(name)
+    await make(name)
+    await expect(read(creator?.key)).rejects.toMatchObject({ code: 'UNAUTHENTICATED' })
+  },
+)
+
 test('a database that has come back after its deletion keeps its key, and can return to its own past', async () => {
   const client = cluster.client(0)
   await withBranch('back')

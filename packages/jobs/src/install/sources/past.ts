@@ -4,7 +4,6 @@ import {
   backupsOf,
   describeEntry,
   firstGenerationOf,
-  type KeyListComponents,
   notOwnPast,
   type RebuildComponents,
   type RestorableComponents,
@@ -38,7 +37,6 @@ import type { Source } from './source.js'
 /** What a node needs to find and rebuild a past state of a database. */
 export type PastComponents = StoreComponents &
   TargetComponents &
-  KeyListComponents &
   RestorableComponents &
   RebuildComponents &
   Pick<AdminComponents, 'nowMs'>

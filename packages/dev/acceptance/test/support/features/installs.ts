@@ -2,7 +2,7 @@ import type { Settings } from '@dbcluster/protocol'
 import { pick } from '../chance.js'
 import { farFuture } from './lifecycle.js'
 import { isFilled, NO_SETTINGS, newStates, type State } from './state.js'
-import { type Call, type Scene, type Source, type Step, type Subject, wakes } from './step.js'
+import { type Call, isOfOther, type Scene, type Source, type Step, type Subject, wakes } from './step.js'
 import { firstScript } from './writes.js'
 
 /** With such a note, a restore says that it gives an earlier state than the requested one. */
@@ -34,8 +34,11 @@ const fromLife = <C extends ReturnType<typeof install>>(call: C, from: Subject, 
   const source: Source = { name: from.name, life }
   const isItself = from.name === target.name
   const direct = isItself ? source : life === from.life && !from.source?.isTemplate ? from.source : undefined
-  const isOther = target.state !== undefined && direct?.name === target.name && direct.life !== target.life
-  const mayBeOther = !isItself && target.isReused === true && direct?.name !== target.name
+  const ofTarget = target.state !== undefined && direct?.name === target.name ? direct.life : undefined
+  const isOther = ofTarget !== undefined && isOfOther(target, ofTarget)
+  // The nodes know only the generation that a life has resumed, and forget it at a replacement.
+  const isResumed = ofTarget !== undefined && target.resumed?.includes(ofTarget) === true
+  const mayBeOther = isResumed || (!isItself && target.isReused === true && direct?.name !== target.name)
   const isOwned = isFilled(target.state) || target.isSignUp === true
   return {
     ...call,
@@ -116,8 +119,9 @@ export const rewind: Step['plan'] = (scene) => {
 }
 
 /** Tries to put the data of an earlier owner in the place of the present one's. The step succeeds if the nodes refuse that. */
-export const restoreEarlier: Step['plan'] = ({ name, state, life, past, isSignUp }) => {
-  const { at } = past.findLast((moment) => moment.life !== life && isFilled(moment.state)) ?? {}
+export const restoreEarlier: Step['plan'] = (scene) => {
+  const { name, state, past, isSignUp } = scene
+  const { at } = past.findLast((moment) => isOfOther(scene, moment.life) && isFilled(moment.state)) ?? {}
   if (at === undefined || state === undefined || !(isFilled(state) || isSignUp)) return undefined
   return {
     excuses: ['BACKUP_NOT_FOUND', 'HISTORY_GAP', 'DATABASE_PROTECTED', 'DATABASE_READ_ONLY'],
@@ -128,7 +132,7 @@ export const restoreEarlier: Step['plan'] = ({ name, state, life, past, isSignUp
 /** The same with a copy of the earlier owner's database, and a forced promotion. */
 export const promoteEarlier: Step['plan'] = ({ state, source, other }) => {
   const isEarlier =
-    state !== undefined && source?.name === other.name && !source.isTemplate && source.life !== other.life
+    state !== undefined && source?.name === other.name && !source.isTemplate && isOfOther(other, source.life)
   if (!isEarlier || other.state === undefined || !(isFilled(other.state) || other.isSignUp)) return undefined
   return {
     target: other.name,

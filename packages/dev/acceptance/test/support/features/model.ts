@@ -9,7 +9,7 @@ import type { Machines } from './machines.js'
 import { observe } from './observe.js'
 import { Owners } from './owners.js'
 import { isFilled, NO_SETTINGS, type State } from './state.js'
-import type { Call, Moment, Source, Subject } from './step.js'
+import { type Call, isOfOther, type Moment, type Source, type Subject } from './step.js'
 import { STEPS } from './steps.js'
 
 const NAMES_IN_USE = 3
@@ -28,6 +28,7 @@ interface Tracked extends Subject {
   life: number
   source?: Source | undefined
   isReused?: boolean
+  resumed?: readonly number[]
   isSignUp?: boolean
   erased?: Subject['erased']
   wasConfigured?: boolean
@@ -57,6 +58,8 @@ export class FeaturesModel {
   readonly #chance: Chance
   readonly #machines: Machines | undefined
   readonly #databases: Tracked[] = []
+  /** The lives from which a life has got data, directly or not, by its number. */
+  readonly #origins = new Map<number, readonly Source[]>()
   #last: Choice | undefined
 
   /** @param machines adds their faults */
@@ -119,7 +122,7 @@ export class FeaturesModel {
     const original = all.find(({ name }) => copies.some(({ source }) => source?.name === name))
     if (original !== undefined) {
       if (original.state === undefined) return this.#plan('signUp', original, stamp)
-      const copy = copies.find(({ source }) => source?.name === original.name && source.life !== original.life)
+      const copy = copies.find(({ source }) => source?.name === original.name && isOfOther(original, source.life))
       if (original.state.settings.protected || original.state.settings.read_only)
         return this.#plan('configure', original, stamp)
       if (copy === undefined || !(isFilled(original.state) || original.isSignUp))
@@ -193,7 +196,10 @@ export class FeaturesModel {
     const hasEnded = endsLife === 'must' || (endsLife === 'may' && (await this.owners.hasEnded(target)))
     // A new life has had only the settings that it begins with.
     if (hasEnded) target.wasConfigured = false
-    if (isFirst || hasEnded) Object.assign(target, { isReused: target.life > 0, life: stamp })
+    const origins = source === undefined ? [] : [source, ...(this.#origins.get(source.life) ?? [])]
+    const resumed = origins.filter(({ name }) => name === target.name).map(({ life }) => life)
+    if (isFirst || hasEnded) Object.assign(target, { isReused: target.life > 0, life: stamp, resumed })
+    this.#origins.set(target.life, [...new Set([...(this.#origins.get(target.life) ?? []), ...origins])])
     target.source = isFirst && source?.name !== target.name ? source : undefined
     target.isSignUp = signsUp
   }

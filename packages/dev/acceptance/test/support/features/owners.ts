@@ -11,11 +11,11 @@ interface Owner {
   readonly life: number
   /** The credentials that end with the life, by their kinds. */
   readonly credentials: Readonly<Record<'key' | 'token' | 'narrow token' | 'JWT' | 'JWT for two', string>>
-  /** A key that lists the name. It ends with the next sign-up of the name. */
+  /** A key that lists the name. It ends when the name gets a database with other rows. */
   readonly listKey: string
   /** No backup or job of this life has an earlier generation. */
   readonly firstGeneration: number
-  isSucceededBySignUp?: boolean
+  isSucceeded?: boolean
 }
 
 /** I19: gives each life of a name its own credentials, and checks that neither they nor a reference reach another life. */
@@ -40,11 +40,13 @@ export class Owners {
     const owners = this.#owners.get(name) ?? []
     this.#owners.set(name, owners)
     const earlier = owners.filter((owner) => state === undefined || owner.life !== life)
-    if (made?.signsUp) for (const owner of earlier) owner.isSucceededBySignUp = true
+    const beginsLife = made !== undefined && earlier.length === owners.length
+    // A copy may bring the rows of an earlier owner back, whose key then stays.
+    if (beginsLife && (made.signsUp || made.source === undefined)) for (const owner of earlier) owner.isSucceeded = true
     if (state !== undefined && earlier.length === owners.length) owners.push(await this.#admit(name, life))
     for (const owner of owners.slice(-3)) {
       const isPresent = !earlier.includes(owner)
-      const all = { ...owner.credentials, ...((isPresent || owner.isSucceededBySignUp) && { list: owner.listKey }) }
+      const all = { ...owner.credentials, ...((isPresent || owner.isSucceeded) && { list: owner.listKey }) }
       for (const [kind, credential] of Object.entries(all))
         await eventually(
           `the ${kind} of life ${owner.life} ${isPresent ? 'opens' : 'does not open'} ${name}`,

@@ -26,6 +26,8 @@ export interface Subject {
   readonly erased?: 'yes' | 'perhaps' | undefined
   /** Whether the name has had an earlier life. */
   readonly isReused?: boolean
+  /** The earlier lives of the name whose data began this one. They had the same owner. */
+  readonly resumed?: readonly number[]
   /** Whether a sign-up has made it, and nothing has replaced it. */
   readonly isSignUp?: boolean
   /** Whether it has had a setting since its creation. A replacement keeps that. */
@@ -94,3 +96,7 @@ export interface Clients {
 
 /** Whether a step wakes the database that it makes. Steps with an odd number leave it asleep. */
 export const wakes = ({ stamp }: Pick<Scene, 'stamp'>): boolean => stamp % 2 === 0
+
+/** Whether a life of the subject's name had another owner than the present one. */
+export const isOfOther = ({ life, resumed = [] }: Subject, other: number): boolean =>
+  other !== life && !resumed.includes(other)

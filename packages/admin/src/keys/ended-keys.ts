@@ -1,12 +1,12 @@
-import { type KeyListComponents, keysNaming } from '@dbcluster/admin'
 import { internalName, type Principal } from '@dbcluster/protocol'
 import { hasLifeEnded } from '@dbcluster/protocol/internal'
+import { type KeyListComponents, keysNaming } from './keys.js'
 
 /** A name that is about to hold the data of another owner. */
 interface Reused {
   readonly database: string
   /** The generation of that name from which the data comes back. Keys from before its end are its owner's. @default none */
-  readonly resumes?: number
+  readonly resumes?: number | undefined
 }
 
 /** Takes a name out of the API keys that were made for its deleted databases. The caller's key keeps it. */
