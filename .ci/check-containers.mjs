@@ -39,8 +39,8 @@ const TOOLS = [
 const RELEASE = 'bc3295a3'
 const LOGS = join(ROOT, 'test-logs/containers')
 
+/** What every deployment must survive, once it has begun. */
 const playAll = async (play, zones) => {
-  await play.begin()
   await play.inspect({ zones })
   await play.coldStart()
   await play.eachNodeDown()
@@ -69,10 +69,11 @@ const PARTS = {
     const compose = new Compose(dir, packageFolder)
     compose.writeSecrets(makeSecrets())
     const play = playWith(compose)
-    await playAll(play, 0)
+    await play.begin()
     await play.survives("with one node down, the guide's loop changes the image and keeps a majority", () =>
       composeUpdateFaults(compose),
     )
+    await playAll(play, 0)
   },
 
   async upgrade({ step, dir, packageFolder, playWith }) {
@@ -104,10 +105,11 @@ const PARTS = {
     await context.step('helm lint passes, and wrong values are refused', lintFaults)
     const pods = await podsOf(context, { zones: ['zone-a', 'zone-b', 'zone-c'] })
     const play = context.playWith(pods)
-    await playAll(play, 3)
+    await play.begin()
     await play.survives('a node is not ready while its name leads to its old address', () =>
       pods.restartWithOldName(play.founders[1]),
     )
+    await playAll(play, 3)
   },
 
   async ipv6(context) {
