@@ -7,6 +7,7 @@ import { importedApplicationId, keepApplicationId } from '../schema/application-
 import { computedIndexes, computedIndexesOf } from '../schema/computed-indexes.js'
 import { dropInternalTables } from '../schema/internal-tables.js'
 import { replaceTexts, type SchemaObject, schemaObjects } from '../schema/schema-objects.js'
+import { checkSchemaSize } from '../schema/schema-size.js'
 import { storedSchema } from '../schema/stored-schema.js'
 import { storeVectorIndexes } from '../schema/vector-indexes.js'
 import { sqlSource } from '../text/sql-source.js'
@@ -40,6 +41,7 @@ export const loadCopy = (
   database.exec('PRAGMA trusted_schema = OFF')
   const applicationId = importedApplicationId(database, { from, engine, mayBeBackup, onNote })
   const leftOut = [...new Set([...skipped, ...dropInternalTables(database)])].sort()
+  checkSchemaSize(database)
   const loaded = schemaObjects(database)
   const stored = storedSchema(loaded, engine)
   // The check of the pages would fail at an index with a function that this connection lacks.
@@ -56,6 +58,8 @@ export const loadCopy = (
   database.enableDefensive(false)
   replaceTexts(database, objects, texts)
   database.enableDefensive(true)
+  // The stored form of a definition can be longer.
+  checkSchemaSize(database)
   refuseFindings(unreadableDefinitions(database, engine))
   const changed = objects.filter(({ sql }, at) => sql !== texts[at])
   refuseFindings(rebuildIndexes(database, [...stale, ...computedIndexesOf(database, changed)]))

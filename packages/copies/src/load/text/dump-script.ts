@@ -11,6 +11,7 @@ import { messageOf } from '../../failure-of.js'
 import { type Database, rowsOf } from '../../open-database.js'
 import { addLoadingFunctions, LackingFunctions } from '../../schema/lacking-functions.js'
 import { randomRowidNote, withoutRandomRowid } from '../../schema/random-rowid.js'
+import { checkSchemaSize, fitsSchema, type SchemaSize } from '../../schema/schema-size.js'
 import { dialectOf } from '../../schema/stored-schema.js'
 import type { OnNote } from '../../text/line-error.js'
 import { DoubtfulRows, mayBeShadow } from './doubtful-rows.js'
@@ -46,6 +47,8 @@ export class DumpScript {
   readonly #pragmas: DumpPragmas
   readonly #doubtful = new DoubtfulRows()
   readonly #onNote: OnNote
+  /** An estimate. It says when to measure the schema. */
+  #size: SchemaSize = { objects: 0, chars: 0 }
 
   constructor(database: Database, sqlMaxBytes: number, onNote: OnNote) {
     this.#onNote = onNote
@@ -138,6 +141,13 @@ export class DumpScript {
       if (plan.verb !== 'CREATE TRIGGER' || !messageOf(error).startsWith('no such table')) throw error
       this.#early.push(plan.sql)
     }
+    if (plan.verb.startsWith('CREATE')) this.#countDefinition(plan.sql)
+  }
+
+  /** Each CREATE takes SQLite longer than the one before, so a schema that is too large is refused before the text ends. */
+  #countDefinition(sql: string): void {
+    const size = { objects: this.#size.objects + 1, chars: this.#size.chars + sql.length }
+    this.#size = fitsSchema(size) ? size : checkSchemaSize(this.#database)
   }
 
   #noteSkipped(sql: string): void {
