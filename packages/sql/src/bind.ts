@@ -81,24 +81,27 @@ const valuesByName = (plan: StatementPlan, args: Readonly<Record<string, SqlArgu
   const { count, names, uses } = plan.parameters
   const values: (SqlArgument | undefined)[] = new Array(count)
   const missing: string[] = []
-  const used = new Set<string>()
+  const used: string[] = []
   for (const [name, parameter] of names) {
     const key = name.slice(1)
     if (Object.hasOwn(args, key)) {
-      used.add(key)
+      used.push(key)
       values[parameter - 1] = checkArgument(args[key], `args.${key}`)
     } else missing.push(name)
   }
   if (missing.length > 0) throw namesError('missing', missing, 'pass a value for each name, the key without its sigil')
-  const unused = Object.keys(args).filter((key) => !used.has(key))
+  const keys = Object.keys(args)
+  // Most callers give the keys in the order of the statement.
+  const known = keys.every((key, at) => key === used[at]) ? undefined : new Set(used)
+  const unused = known === undefined ? [] : keys.filter((key) => !known.has(key))
   if (unused.length > 0) throw namesError('unused', unused, 'keys are names of the statement, without : @ or $')
-  const named = new Set(names.values())
-  const nameless = uses.find(({ parameter }) => !named.has(parameter))
+  const nameless = uses.find(({ parameter }) => values[parameter - 1] === undefined)
   if (nameless !== undefined) {
     const text = plan.sql.slice(nameless.start, nameless.end)
     throw namesError('missing', [text], '? and ?NNN have no name: pass an array of arguments')
   }
-  return Array.from(values, (value) => value ?? null)
+  for (let at = 0; at < count; at++) values[at] ??= null
+  return values as SqlArgument[]
 }
 
 const SHOWN_NAMES = 10

@@ -87,3 +87,13 @@ test('a text or a comment does not pass for a rewrite of the node', () => {
   const search = "SELECT name FROM sqlite_schema WHERE instr(sql, '/*dbcluster restored*/')"
   expect(usesCatalogTexts(planStatement(search))).toBe(true)
 })
+
+test.each([
+  ['a IN ', false],
+  ['a NOT in', false],
+  ['min', true],
+  ['"f in"', true],
+  ['f -- in\n', true],
+])('a long list behind %j needs a rewrite: %s', (before, isCall) => {
+  expect(shapeOf(`DELETE FROM t WHERE ${before}(${Array(200).fill(1)})`).items > 127).toBe(isCall)
+})

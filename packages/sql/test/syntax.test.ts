@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { planStatement } from '../src/index.js'
 import { DEPTH_MAX } from '../src/syntax/grammar.js'
-import type { Node } from '../src/syntax/node.js'
+import { descendants, type Node } from '../src/syntax/node.js'
 import { parse } from '../src/syntax/parse.js'
 import { openReader } from './dialect/reader.js'
 import { withCode } from './support/with-code.js'
@@ -17,6 +17,35 @@ const drawn = (sql: string): string => {
 }
 
 describe('the tree', () => {
+  // The grammar reads the first and the last item of a list. A shorter way reads the plain ones between them.
+  test.each(['1', '1.5e3', "'a'", "x'00'", 'NULL', '?', ':a', '-1', '- 1', '+1', "-'a'", '1 + 1', "'t'.a", '(1)'])(
+    'has the same node for %s at each place of a list',
+    (value) => {
+      const lists = [
+        ['SELECT 1 IN (', value, ')'],
+        ['SELECT f(', value, ')'],
+        ['SELECT (', value, ')'],
+        ['INSERT INTO t VALUES ', `(${value})`, ''],
+        ['VALUES ', `(${value}, ${value}, ${value})`, ''],
+      ] as const
+      for (const [head, item, tail] of lists) {
+        const tree = parse(head + Array(6).fill(item).join() + tail)
+        const list = descendants(tree.root).find(({ children }) => children.length === 6) as Node
+        const describe = (node: Node, parent: Node): unknown => [
+          node.kind,
+          tree.slice(node),
+          node.parent === parent,
+          node.children.map((one) => describe(one, node)),
+        ]
+        const items = list.children.map((node) => describe(node, list))
+        expect(items).toEqual(Array(6).fill(items[0]))
+        expect(list.children.map(({ from }) => from).slice(1)).toEqual(
+          list.children.map(({ end }) => end + 1).slice(0, -1),
+        )
+      }
+    },
+  )
+
   test.each([
     [
       'SELECT a, -f(1) b FROM t JOIN g(?) ON c',

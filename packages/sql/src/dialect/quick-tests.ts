@@ -26,17 +26,20 @@ export const MAY_LACK = new RegExp(OPTIONAL, 'i')
 export const mayDiffer = ({ kind, explain, sql }: StatementPlan): boolean =>
   kind !== 'pragma-read' && !explain && (MAY_DIFFER.test(sql) || shapeOf(sql).items > ARGUMENTS_MAX)
 
-/** How deep the parentheses of a text are nested, and how many items the longest list in parentheses has. */
+const ENDS_WITH_IN = / in ?$/i
+
+/** How deep the parentheses of a text are nested, and how many items the longest list in parentheses has, other than that of an IN. */
 export const shapeOf = (sql: string): { readonly depth: number; readonly items: number } => {
   const outer: number[] = []
-  let [depth, items, current] = [0, 0, 1]
+  let [depth, items, current, codeFrom] = [0, 0, 1, 0]
   for (let at = 0; at < sql.length; at++) {
     const char = sql[at]
-    if (char === "'" || char === '"' || char === '`' || char === '[' || char === '/' || char === '-')
-      at = tokenAt(sql, at).end - 1
-    else if (char === '(') {
+    if (char === "'" || char === '"' || char === '`' || char === '[' || char === '/' || char === '-') {
+      codeFrom = tokenAt(sql, at).end
+      at = codeFrom - 1
+    } else if (char === '(') {
       depth = Math.max(depth, outer.push(current))
-      current = 1
+      current = ENDS_WITH_IN.test(sql.slice(Math.max(codeFrom, at - 4), at)) ? Number.NEGATIVE_INFINITY : 1
     } else if (char === ')') current = outer.pop() ?? 1
     else if (char === ',' && outer.length > 0) items = Math.max(items, ++current)
   }

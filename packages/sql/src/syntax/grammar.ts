@@ -41,14 +41,60 @@ export const mayBeName = (symbol = 'SEMI'): boolean =>
  */
 export const runGrammar = (terminals: readonly Terminal[]): readonly Node[] | { readonly unexpected: Terminal } => {
   const engine = createEngine<undefined, Nodes>(reduce, undefined)
-  for (const terminal of terminals) {
+  for (let at = 0; at < terminals.length; at++) {
+    const terminal = terminals[at] as Terminal
     engine.next(IDS.get(terminal.symbol) ?? END_OF_INPUT, undefined, spanOf(terminal.from, terminal.count))
     if (engine.phase === 'errored') return { unexpected: terminal }
     if (engine.stack.length > STACK_MAX) throw tooDeep()
+    if (terminal.symbol === 'COMMA') at = passPlainItems(terminals, at, engine.stack.at(-2))
   }
   const end = terminals.at(-1) ?? { symbol: 'SEMI', from: 0, count: 0 }
   engine.next(END_OF_INPUT, undefined, spanOf(end.from, 0))
   return engine.root ?? { unexpected: end }
+}
+
+const ITEM_READERS: Readonly<Record<string, typeof valueAt>> = { mvalues: rowAt, nexprlist: valueAt }
+const LITERALS: ReadonlySet<string | undefined> = new Set(['BLOB', 'INTEGER', 'NULL', 'STRING'])
+
+/**
+ * Adds the plain values or rows behind a comma to their list, without the engine. They are most of a long statement. An item with its
+ * comma would leave the engine in the state that it is in.
+ * @returns the position of the last comma that it has passed
+ */
+const passPlainItems = (terminals: readonly Terminal[], comma: number, list: LalrPopped<Nodes> | undefined): number => {
+  const itemAt = ITEM_READERS[symbols[list?.major ?? 0] ?? '']
+  if (itemAt === undefined || list?.minor === undefined) return comma
+  for (let at = comma; ; ) {
+    const item = itemAt(terminals, at + 1)
+    const next = at + 1 + (item === undefined ? 0 : item.end - item.from)
+    if (item === undefined || terminals[next]?.symbol !== 'COMMA') return at
+    list.minor.push(item)
+    at = next
+  }
+}
+
+function valueAt(terminals: readonly Terminal[], at: number): Built | undefined {
+  const terminal = terminals[at]
+  if (terminal?.count !== 1) return undefined
+  const { symbol, from } = terminal
+  if (symbol === 'MINUS' && terminals[at + 1]?.symbol === 'INTEGER')
+    return parentOf('operation', [valueAt(terminals, at + 1) as Built], { from, end: from + 2 })
+  const kind = symbol === 'VARIABLE' ? 'parameter' : LITERALS.has(symbol) ? 'literal' : undefined
+  return kind && { kind, from, end: from + 1, children: NO_CHILDREN, parent: undefined, depth: 1 }
+}
+
+function rowAt(terminals: readonly Terminal[], open: number): Built | undefined {
+  const first = terminals[open]
+  if (first?.symbol !== 'LP') return undefined
+  const values: Built[] = []
+  for (let at = open; at === open || terminals[at]?.symbol === 'COMMA'; ) {
+    const value = valueAt(terminals, at + 1)
+    if (value === undefined) return undefined
+    values.push(value)
+    at += 1 + value.end - value.from
+    if (terminals[at]?.symbol === 'RP') return parentOf('row', values.slice(), { from: first.from, end: value.end + 1 })
+  }
+  return undefined
 }
 
 /** Gives a node that an extension of the grammar has parsed by itself to its parent. */
@@ -88,14 +134,19 @@ const reduce = (_: undefined, rule: number, right: LalrPopped<Nodes>[]): Nodes =
 }
 
 const nodeOf = (kind: NodeKind, parts: readonly Part[]): Built => {
-  const children = nodesOf(parts) ?? NO_CHILDREN
   const last = (parts.at(-1) as Part).span
+  return parentOf(kind, nodesOf(parts) ?? NO_CHILDREN, {
+    from: (parts[0] as Part).span.offset,
+    end: last.offset + last.length,
+  })
+}
+
+const parentOf = (kind: NodeKind, children: readonly Built[], { from, end }: Pick<Node, 'from' | 'end'>): Built => {
   let below = 0
   for (const { depth } of children) below = Math.max(below, depth)
   const depth = kind === 'parentheses' ? below : below + 1
   if (depth > DEPTH_MAX) throw tooDeep()
-  const from = (parts[0] as Part).span.offset
-  const node = { kind, from, end: last.offset + last.length, children, parent: undefined, depth }
+  const node = { kind, from, end, children, parent: undefined, depth }
   for (const one of children) one.parent = node
   return node
 }

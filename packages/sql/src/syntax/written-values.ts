@@ -21,8 +21,12 @@ export interface WrittenValue {
   readonly position: number
 }
 
-/** Reads what a statement writes; undefined unless it is an INSERT, REPLACE or UPDATE. */
-export const writtenValuesOf = (tree: Tree, statement: Node = tree.root): WrittenValues | undefined => {
+/** Reads what a statement writes; undefined unless it is an INSERT, REPLACE or UPDATE. @param wantsRow selects rows of VALUES */
+export const writtenValuesOf = (
+  tree: Tree,
+  statement: Node = tree.root,
+  wantsRow = (_: Node): boolean => true,
+): WrittenValues | undefined => {
   if (statement.kind !== 'insert' && statement.kind !== 'update') return undefined
   const shape = insertShapeOf(tree, statement)
   const names = shape?.columns?.names
@@ -31,7 +35,7 @@ export const writtenValuesOf = (tree: Tree, statement: Node = tree.root): Writte
     .flatMap((assignment) => assignedBy(tree, assignment))
   return {
     table: tree.nameOf(statement),
-    values: [...(shape?.rows.flatMap((row) => valuesOf(row, names)) ?? []), ...assigned],
+    values: [...(shape?.rows.filter(wantsRow).flatMap((row) => valuesOf(row, names)) ?? []), ...assigned],
     select: shape?.kind === 'select' ? { query: shape.body, columns: names } : undefined,
   }
 }
@@ -50,7 +54,7 @@ export const ANY_COLUMN = '*'
  * case, with `ANY_COLUMN` for those that are not named.
  */
 export const computedColumnsOf = (tree: Tree): readonly string[] => {
-  const written = writtenValuesOf(tree)
+  const written = writtenValuesOf(tree, tree.root, (row) => !row.children.every((node) => isPlain(tree, node)))
   if (written === undefined) return []
   const names = written.values
     .filter(({ node }) => !isPlain(tree, node))
