@@ -16,6 +16,7 @@ export { Child, type ChildExit, type ChildInit } from './process/child.js'
 export { type IpcEnd, ipcPort, streamPort } from './process/ports.js'
 export { endWithParent, MEMORY_SIGNAL, startWatchdog, type Watched } from './process/watchdog.js'
 export { type Holder, hasShare, holderOf, Shares, usedUp } from './shares.js'
+export { mapInSlices, pause, Slices } from './slices.js'
 export { emptyDatabase } from './sqlite/empty-database.js'
 export {
   DATABASE_HEADER,

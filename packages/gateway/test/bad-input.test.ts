@@ -360,7 +360,7 @@ const rows: readonly Row[] = [
     ...of(`{${Array.from({ length: 70_000 }, (_, at) => `"f${at}":{"a":1}`)}}`),
     413,
     'REQUEST_TOO_LARGE',
-    'the JSON has an object with more than 65536 fields, or a list with more than 250000 items',
+    'the JSON has more than 65536 different names of fields',
   ],
   [
     'an assertion in a batch',

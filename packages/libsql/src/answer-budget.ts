@@ -44,6 +44,12 @@ export class AnswerBudget {
     return this.#reads.add(read)
   }
 
+  /** Takes the place of a read while a long answer is written, because its rows count no longer. @internal */
+  occupy(writing: Promise<unknown>): void {
+    this.#reads ??= new PQueue({ concurrency: READING_MAX })
+    void this.#reads.add(() => writing, { priority: 1 }).catch(() => undefined)
+  }
+
   /**
    * Counts rows in.
    * @returns how to count them out

@@ -1,8 +1,9 @@
+import { mapInSlices, Slices } from '@dbcluster/base'
 import { type Checker, createChecker, DbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import type { Static } from '@sinclair/typebox'
 import { type AnswerBudget, RequestBudget } from './answer-budget.js'
 import { writeBaton } from './baton.js'
-import { checkBatch, checkRequest } from './check-request.js'
+import { checkBatch, checkRequest, checkSize } from './check-request.js'
 import { cursorEntries } from './cursor.js'
 import { isAboutRequest, writeError } from './errors.js'
 import type { SqlStream } from './stream.js'
@@ -23,7 +24,7 @@ const batches = createChecker(V1_SCHEMAS.batch)
 
 /**
  * Checks the body of a pipeline.
- * @throws DbClusterError `INVALID_REQUEST`, also for requests in a wrong order
+ * @throws DbClusterError `INVALID_REQUEST`, also for requests in a wrong order; `REQUEST_TOO_LARGE`
  */
 export const readPipeline = (body: unknown): WirePipeline => {
   const pipeline = checked(pipelines, body)
@@ -57,6 +58,7 @@ export const readV1 = (type: keyof typeof V1_SCHEMAS, body: unknown): WireReques
 const WRONG_ARGUMENT = /[\w.]*\bargs\.\d+|[\w.]*\bnamed_args\.\d+\.value/
 
 const checked = <T>(checker: Checker<T>, body: unknown): T => {
+  checkSize(body)
   try {
     return checker.check(body)
   } catch (cause) {
@@ -88,7 +90,11 @@ const shownAt = (body: unknown, path: string): string => {
 export const answerPipeline = async (stream: SqlStream, requests: readonly WireRequest[]): Promise<unknown> => {
   const results: unknown[] = []
   const budget = new RequestBudget()
-  for (const request of requests) results.push(await answerRequest(stream, request, budget))
+  const slices = new Slices()
+  for (const request of requests) {
+    if (slices.isOver) await slices.next()
+    results.push(await answerRequest(stream, request, budget))
+  }
   // Clients take a response without a baton for the end of the stream, so an open one has a baton even with nothing to keep.
   const baton = requests.at(-1)?.type === 'close' ? null : writeBaton(await stream.suspend())
   return { baton, base_url: null, results }
@@ -128,5 +134,5 @@ export const answerCursor = async (stream: SqlStream, batch: WireBatch): Promise
   const entries = cursorEntries(batch, await stream.run(batch))
   const first = { baton: writeBaton(await stream.suspend()), base_url: null }
   const last = { type: 'replication_index', replication_index: null }
-  return [first, ...entries, last].map((line) => `${writeMessage(line)}\n`).join('')
+  return (await mapInSlices([first, ...entries, last], (line) => `${writeMessage(line)}\n`)).join('')
 }

@@ -25,6 +25,9 @@ export interface Mark {
   readonly past: Past | undefined
 }
 
+/** The steps that a request takes along at least, after a request that has stopped early. */
+const REACH_MIN = 32
+
 /** How far a batch is. */
 export class Progress {
   readonly steps: readonly Step[]
@@ -33,6 +36,8 @@ export class Progress {
   /** Whether no transaction is open. */
   autocommit: boolean
   readonly #session: Session
+  /** The most steps of the next request. If each failure sent all later steps again, the work would grow with their square. */
+  #reach = Number.POSITIVE_INFINITY
 
   /** @param connection its session learns what the steps do */
   constructor(steps: readonly Step[], connection: { readonly autocommit: boolean; readonly session: Session }) {
@@ -61,12 +66,15 @@ export class Progress {
   /** Ends the next steps, up to the first one without an outcome. @param stops also after the first failure */
   pushAll({ steps }: Ahead, outcomes: readonly Outcome[], stops: boolean): void {
     const left = [...outcomes].reverse()
+    const from = this.states.length
     for (const { does } of steps) {
       const outcome = does === 'send' ? left.pop() : does === 'nothing' ? DONE : undefined
-      if (does === 'send' && outcome === undefined) return
+      if (does === 'send' && outcome === undefined) break
       this.push(outcome)
-      if (stops && outcome !== undefined && hasFailed(outcome)) return
+      if (stops && outcome !== undefined && hasFailed(outcome)) break
     }
+    const done = this.states.length - from
+    this.#reach = done < steps.length ? Math.max(REACH_MIN, 2 * done) : Math.max(this.#reach, 2 * done)
   }
 
   mark(): Mark {
@@ -83,15 +91,28 @@ export class Progress {
 
   /** Looks ahead. @param begins whether the step whose turn it is begins a transaction that does not stay open */
   ahead(begins = false): Ahead {
-    const states: StepState[] = begins ? [...this.states, 'ok'] : [...this.states]
+    const from = this.states.length
+    try {
+      return this.#lookAhead(begins, from)
+    } finally {
+      this.states.length = from
+    }
+  }
+
+  /** Adds the expected states to the real ones. A copy for each request would take quadratic time. */
+  #lookAhead(begins: boolean, from: number): Ahead {
+    const { states } = this
+    if (begins) states.push('ok')
+    const end = begins ? this.steps.length : Math.min(this.steps.length, from + this.#reach)
     const autocommit = this.autocommit && !begins
     const steps: Ahead['steps'][number][] = []
     const request = new Request(this.#session, autocommit, begins)
     const { statements } = request
     let { savepoints } = this.#session
-    for (const step of this.steps.slice(states.length)) {
+    while (states.length < end) {
+      const step = this.steps[states.length] as Step
       // The condition of the first step was checked before a SAVEPOINT began its transaction.
-      const runs = states.length === this.states.length || holds(step.condition, { states, autocommit })
+      const runs = states.length === from || holds(step.condition, { states, autocommit })
       // SQLite ignores this PRAGMA within a transaction.
       const doesNothing = step.kind === 'blank' || (step.kind === 'foreignKeys' && !autocommit)
       if (runs && !doesNothing) {

@@ -1,3 +1,4 @@
+import { Slices } from '@dbcluster/base'
 import { DbClusterError, isDbClusterError, isStatementRefusal, toDbClusterError } from '@dbcluster/protocol'
 import { untilFailure, untilRefusal } from './autocommit.js'
 import { refersTo } from './conditions.js'
@@ -15,8 +16,12 @@ import type { Step } from './steps.js'
  */
 export const runSteps = async (connection: Connection, steps: readonly Step[]): Promise<readonly StepOutcome[]> => {
   const progress = new Progress(steps, connection)
+  const slices = new Slices()
   try {
-    for (let step = progress.next; step !== undefined; step = progress.next) await runStep(connection, progress, step)
+    for (let step = progress.next; step !== undefined; step = progress.next) {
+      if (slices.isOver) await slices.next()
+      await runStep(connection, progress, step)
+    }
     return progress.outcomes
   } catch (error) {
     // The error does not say how far the batch got, and the client may have sent the rest of its transaction already.

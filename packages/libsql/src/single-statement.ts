@@ -1,6 +1,7 @@
 import { type JsonRows, type Operation, type RowsResult, toDbClusterError, type WriteResult } from '@dbcluster/protocol'
 import type { ValueFormat } from '@dbcluster/protocol/internal'
 import { isAboutRequest, writeError } from './errors.js'
+import { writeInSlices } from './long-message.js'
 import { writeColumns, writeResult } from './results.js'
 import { readArguments, writeMessage, writeValue } from './values.js'
 import type { WirePipeline } from './wire.js'
@@ -49,7 +50,14 @@ export const writeSingleRead = (result: JsonRows, durationMs: number): string =>
 
 /** The same for a write, and for a read that has taken the long way. */
 export const writeSingleValues = (rows: RowsResult | WriteResult, durationMs: number): string =>
-  responseOf(executed(writeMessage(writeResult({ rowsAffected: 0, lastInsertId: 0, durationMs, ...rows }, true))))
+  responseOf(executed(writeMessage(resultOf(rows, durationMs))))
+
+/** As {@link writeSingleValues}, for rows of any size. */
+export const writeSingleAnswer = async (rows: RowsResult | WriteResult, durationMs: number): Promise<string> =>
+  responseOf(executed(await writeInSlices(resultOf(rows, durationMs))))
+
+const resultOf = (rows: RowsResult | WriteResult, durationMs: number): unknown =>
+  writeResult({ rowsAffected: 0, lastInsertId: 0, durationMs, ...rows }, true)
 
 /** The same for a statement that has failed. @throws DbClusterError the error itself, if the HTTP status has to report it */
 export const writeSingleError = (thrown: unknown): string => {

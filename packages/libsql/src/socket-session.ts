@@ -2,10 +2,11 @@ import { Mutex } from '@dbcluster/base/portable'
 import { createChecker, DbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import type { SqlPlanner } from '@dbcluster/sql'
 import { AnswerBudget, type Hold } from './answer-budget.js'
-import { checkRequest } from './check-request.js'
+import { checkRequest, checkSize } from './check-request.js'
 import { type CursorEntry, cursorEntries } from './cursor.js'
 import { writeError } from './errors.js'
 import type { Executor } from './executor.js'
+import { writeInSlices } from './long-message.js'
 import { SqlStream } from './stream.js'
 import { StoredTexts } from './texts.js'
 import { writeMessage } from './values.js'
@@ -85,7 +86,7 @@ export class SocketSession {
     }
     const { request_id, request } = message
     if (!(await this.#isWelcome) || this.#isClosed) return
-    const sent = this.#answered(request).then((answer) => this.#send({ request_id, ...answer }))
+    const sent = this.#answered(request).then((answer) => this.#sendAnswer({ request_id, ...answer }))
     this.#unanswered.add(sent)
     await sent.finally(() => this.#unanswered.delete(sent))
   }
@@ -144,7 +145,7 @@ export class SocketSession {
         return undefined
       default: {
         const checked = this.#checked(request)
-        // The answer is sent in the same turn of the event loop.
+        // The answer is sent in the same turn of the event loop, or it holds back other reads.
         return this.#inTurn(stream, (open) => open.answer(checked, this.#budget)).then(({ value, free }) => {
           free()
           return value
@@ -154,6 +155,7 @@ export class SocketSession {
   }
 
   #checked(request: unknown): WireRequest {
+    checkSize(request)
     const checked = requests.check(request)
     checkRequest(checked)
     return this.#texts.resolve(checked)
@@ -226,6 +228,13 @@ export class SocketSession {
         throw error
       }
     })
+  }
+
+  #sendAnswer(message: object): Promise<void> | void {
+    const text = writeInSlices(message)
+    if (typeof text === 'string') return this.#components.send(text)
+    this.#budget.occupy(text)
+    return text.then((long) => this.#components.send(long))
   }
 
   #send(message: object): void {

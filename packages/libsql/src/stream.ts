@@ -1,8 +1,10 @@
+import { mapInSlices, Slices } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
-import { checkInTransaction, type SqlPlanner, splitStatements } from '@dbcluster/sql'
+import { checkInTransaction, firstStatement, type SqlPlanner, splitStatements } from '@dbcluster/sql'
 import { AnswerBudget } from './answer-budget.js'
 import type { StreamState } from './baton.js'
 import { BudgetedExecutor } from './budgeted-executor.js'
+import { checkStepCount } from './check-request.js'
 import { Connection } from './connection.js'
 import { describe } from './describe.js'
 import { type Executor, hasFailed } from './executor.js'
@@ -77,7 +79,7 @@ export class SqlStream {
     const { steps } = this.#texts.resolveBatch(batch)
     return runSteps(
       this.#connection,
-      steps.map(({ stmt, condition }) => stepOf(this.#planner, stmt.sql ?? '', stmt, condition)),
+      await mapInSlices(steps, ({ stmt, condition }) => stepOf(this.#planner, stmt.sql ?? '', stmt, condition)),
     )
   }
 
@@ -133,11 +135,25 @@ export class SqlStream {
 
   /** Runs the statements of a text up to the first failure. */
   async #sequence(text: string): Promise<void> {
-    const steps = splitStatements(text).map(({ sql }, at) =>
+    const steps = await mapInSlices(await statementsOf(text), (sql, at) =>
       stepOf(this.#planner, sql, {}, at === 0 ? null : { type: 'ok', step: at - 1 }),
     )
     for (const outcome of await runSteps(this.#connection, steps)) {
       if (outcome !== undefined && hasFailed(outcome)) throw outcome.error
     }
   }
+}
+
+/** Splits a text in slices. @throws DbClusterError `REQUEST_TOO_LARGE` */
+const statementsOf = async (text: string): Promise<readonly string[]> => {
+  const statements: string[] = []
+  const slices = new Slices()
+  let from = 0
+  for (let next = firstStatement(text); next !== undefined; next = firstStatement(text, from)) {
+    checkStepCount(statements.push(next.sql))
+    from = next.end
+    if (slices.isOver) await slices.next()
+  }
+  for (const { sql } of splitStatements(text.slice(from))) checkStepCount(statements.push(sql))
+  return statements
 }

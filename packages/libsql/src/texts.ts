@@ -52,9 +52,16 @@ export class StoredTexts {
     }
   }
 
-  /** The same for a batch. @throws DbClusterError `INVALID_VALUE` */
-  resolveBatch({ steps }: WireBatch): WireBatch {
-    return { steps: steps.map(({ condition = null, stmt }) => ({ condition, stmt: this.#resolved(stmt) })) }
+  /** The same for a batch. @throws DbClusterError `INVALID_VALUE`; `REQUEST_TOO_LARGE` if no request could carry that SQL */
+  resolveBatch(batch: WireBatch): WireBatch {
+    const steps = batch.steps.map(({ condition = null, stmt }) => ({ condition, stmt: this.#resolved(stmt) }))
+    const chars = steps.reduce((sum, { stmt }) => sum + (stmt.sql?.length ?? 0), 0)
+    if (chars <= LIMITS.requestMaxBytes) return { steps }
+    throw new DbClusterError(
+      'REQUEST_TOO_LARGE',
+      `with its stored texts, the batch has ${chars} characters of SQL, and the limit is ${LIMITS.requestMaxBytes}`,
+      { hint: 'divide the statements among several batches' },
+    )
   }
 
   #resolved<T extends Pick<WireStatement, 'sql' | 'sql_id'>>(given: T): T {

@@ -56,6 +56,10 @@ export const LIMITS = {
   schemaChars: 8 * 1024 * 1024,
   /** Statements in one batch or transaction. */
   statementsPerRequest: 10_000,
+  /** Arguments of all those statements together. */
+  argumentsPerRequest: 250_000,
+  /** Requests and steps of one libSQL pipeline, and statements of one sequence. Each statement may have its own BEGIN and COMMIT. */
+  libsqlSteps: 30_000,
   /** Body of one gateway request, unless configured. */
   requestBytes: 8 * 1024 * 1024,
   /** What it may be configured to: the request has to fit into a frame once it is CBOR. */

@@ -125,9 +125,10 @@ export const fromJsonValue = (value: unknown, where: string): SqlValue => {
     throw new DbClusterError('INVALID_VALUE', `${where} is ${value}`, { hint: `write {"$real":"${value}"}` })
   }
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return checkSqlValue(value, where)
-  const entries = Object.entries(value)
-  const [tag, content] = entries[0] ?? []
-  if (entries.length === 1 && typeof content === 'string') {
+  const names = Object.keys(value)
+  const tag = names[0] ?? ''
+  const content = (value as Record<string, unknown>)[tag]
+  if (names.length === 1 && typeof content === 'string') {
     if (tag === '$int' && INT.test(content)) return checkSqlValue(BigInt(content), where)
     if (tag === '$real' && REAL.test(content)) return Number(content)
     const bytes = tag === '$blob' ? fromBase64(content) : undefined

@@ -4,6 +4,7 @@ import {
   type DataOperation,
   DbClusterError,
   isKeyed,
+  LIMITS,
   type SqlArgs,
   type SqlArgument,
   type Statement,
@@ -91,7 +92,7 @@ type Checks = { readonly planner: SqlPlanner; readonly limits: QueryLimits }
  * Checks all statements of an operation and their arguments before anything runs. An invalid request therefore creates no database,
  * and leaves no batch half done.
  * @throws DbClusterError the errors of `planStatement` and `bind`, with `statementIndex` if there are several statements;
- * `REQUEST_TOO_LARGE` if there are too many statements
+ * `REQUEST_TOO_LARGE` if there are too many statements or arguments
  */
 export const checkStatements = (checks: Checks, operation: DataOperation): CheckedOperation => {
   const statements = statementsOf(checks, operation)
@@ -113,15 +114,15 @@ const statementsOf = ({ planner, limits }: Checks, operation: DataOperation): re
       return [statement]
     }
     case 'batch':
-      checkStatementCount(operation.statements.length, limits.statementsMax)
+      checkCounts(operation.statements as readonly Statement[], limits)
       return (operation.statements as readonly Statement[]).map((one, index) => plannedInBatch(planner, one, index))
     case 'transaction': {
-      checkStatementCount(operation.statements.length, limits.statementsMax)
+      checkCounts(operation.statements as readonly Statement[], limits)
       const temporaries = new TemporaryTables(planner)
       return [...planStatements(temporaries, operation.statements as readonly Statement[]), ...temporaries.drops()]
     }
     case 'interact': {
-      checkStatementCount(operation.statements.length, limits.statementsMax)
+      checkCounts(operation.statements as readonly Statement[], limits)
       const statements = operation.statements as readonly Statement[]
       // These plans are provisional. The open transaction plans the statements again, because only the transaction knows its temporary tables.
       const unsure: Planning = { plan: (sql) => ({ plan: checkInTransaction(planner, sql) }) }
@@ -139,6 +140,18 @@ const statementsOf = ({ planner, limits }: Checks, operation: DataOperation): re
       checkExport(operation)
       return []
   }
+}
+
+const checkCounts = (statements: readonly Statement[], { statementsMax }: QueryLimits): void => {
+  checkStatementCount(statements.length, statementsMax)
+  let count = 0
+  for (const { args = [] } of statements) count += (Array.isArray(args) ? args : Object.keys(args)).length
+  if (count <= LIMITS.argumentsPerRequest) return
+  throw new DbClusterError(
+    'REQUEST_TOO_LARGE',
+    `${count} arguments in one request are more than the limit of ${LIMITS.argumentsPerRequest}`,
+    { hint: 'send fewer statements at once, or send many rows as one JSON text and read it with json_each(?)' },
+  )
 }
 
 const keyedVacuum = (): DbClusterError =>

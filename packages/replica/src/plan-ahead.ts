@@ -1,8 +1,7 @@
-import type { Deadline } from '@dbcluster/base'
+import { type Deadline, mapInSlices, pause } from '@dbcluster/base'
 import type { DataOperation } from '@dbcluster/protocol'
 import type { SqlPlanner, StatementPlan } from '@dbcluster/sql'
 import type { DatabaseComponents } from './components.js'
-import { mapInSlices } from './in-slices.js'
 
 /** Less SQL is planned within a few milliseconds. */
 const LONG_FROM_CHARS = 16 * 1024
@@ -17,8 +16,10 @@ export const planAhead = (
   operation: DataOperation,
   deadline: Deadline,
 ): Promise<SqlPlanner> | undefined => {
-  if (!('statements' in operation) || operation.statements.length > limits.statementsMax) return undefined
-  if (operation.statements.reduce((sum, { sql }) => sum + sql.length, 0) < LONG_FROM_CHARS) return undefined
+  const statements =
+    'statements' in operation ? operation.statements : operation.op === 'execute' ? [operation.statement] : []
+  if (statements.length > limits.statementsMax) return undefined
+  if (statements.reduce((sum, { sql }) => sum + sql.length, 0) < LONG_FROM_CHARS) return undefined
   const outcomes = new Map<string, { readonly plan: StatementPlan } | { readonly error: unknown }>()
   const remember = ({ sql }: { readonly sql: string }): void => {
     try {
@@ -27,7 +28,9 @@ export const planAhead = (
       outcomes.set(sql, { error })
     }
   }
-  return mapInSlices(operation.statements, remember, deadline).then(() => ({
+  // Decoding the request has taken time already.
+  const planned = pause().then(() => mapInSlices(statements, remember, deadline))
+  return planned.then(() => ({
     plan: (sql) => {
       const outcome = outcomes.get(sql) ?? { plan: planner.plan(sql) }
       if ('error' in outcome) throw outcome.error

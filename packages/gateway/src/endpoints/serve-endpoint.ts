@@ -1,10 +1,11 @@
+import { pause } from '@dbcluster/base'
 import { DbClusterError, mayChange, type OperationName, type ResultMeta } from '@dbcluster/protocol'
 import { isRawResult } from '@dbcluster/protocol/internal'
 import { type CallComponents, callNodes, timeLimitOf } from '../call-nodes.js'
 import { createBufferedGuard, type GuardComponents } from '../guards/guards.js'
 import { readJsonText } from '../read-json-text.js'
 import { checkContentType, readChunks } from '../request/body.js'
-import { tagExactArguments } from '../request/exact-arguments.js'
+import { tagExactArguments, tagInSlices } from '../request/exact-arguments.js'
 import { readTimeoutMs } from '../request/headers.js'
 import { withIdempotencyKey } from '../request/idempotency-key.js'
 import { parseJson } from '../request/json.js'
@@ -12,9 +13,19 @@ import { queryInput } from '../request/query-input.js'
 import type { HttpRequest, HttpResponse } from '../request/request.js'
 import type { Admission, GuardedRoute } from '../request/route.js'
 import type { Fields, Format } from '../response/body.js'
+import { writeLongRows } from '../response/long-rows.js'
 import { rateHeaders } from '../response/rate-headers.js'
 import { writeAnswer } from '../response/results.js'
 import { BYTES_TYPE, type Endpoint, JSON_TYPE, TAGGED_TYPE } from './endpoint.js'
+
+const WITH_ROWS: ReadonlySet<OperationName> = new Set([
+  'query',
+  'queryAll',
+  'execute',
+  'batch',
+  'transaction',
+  'interact',
+])
 
 /** Creates the route of an endpoint. It reads the input, sends the operation to the nodes, and serializes the result. */
 export const serveEndpoint = (endpoint: Endpoint, components: GuardComponents & CallComponents): GuardedRoute => ({
@@ -25,8 +36,9 @@ export const serveEndpoint = (endpoint: Endpoint, components: GuardComponents & 
     const { headers, requestId, onDisconnect } = request
     const timeoutMs = readTimeoutMs(headers, timeLimitOf(endpoint.op, components.config))
     const format = formatOf(headers)
-    const { input, body } = await readInput(endpoint, request, admission, components)
+    const { input, body, isDense } = await readInput(endpoint, request, admission, components)
     const given = endpoint.operation(input, format)
+    if (isDense) await pause()
     const operation = withIdempotencyKey(given, headers)
     // The body lacks a key from the header.
     const isSingle = operation === given && (operation.op === 'query' || operation.op === 'execute')
@@ -34,7 +46,9 @@ export const serveEndpoint = (endpoint: Endpoint, components: GuardComponents & 
     const caller = { credential: admission.credential, requestId, timeoutMs, onDisconnect, raw }
     const read = operation.op === 'query' ? components.transport.readNow?.(operation, caller.credential) : undefined
     const { result, meta } = read ?? (await callNodes<OperationName>(components, operation, caller))
-    const response = toResponse(isRawResult(result) ? result.body : endpoint.respond(result, format), meta, format)
+    const writing = WITH_ROWS.has(operation.op) ? writeLongRows(result, format) : undefined
+    const shown = writing === undefined ? result : ((await writing) as typeof result)
+    const response = toResponse(isRawResult(shown) ? shown.body : endpoint.respond(shown, format), meta, format)
     return operation.op === 'interact' ? { isRepeatable: !mayChange(operation), ...response } : response
   },
 })
@@ -71,7 +85,7 @@ export const readInput = async (
   request: HttpRequest,
   options: Admission,
   components: CallComponents,
-): Promise<{ readonly input: unknown; readonly body?: string }> => {
+): Promise<{ readonly input: unknown; readonly body?: string; readonly isDense?: boolean }> => {
   const { headers, search, pathValues } = request
   if (endpoint.source === 'query') return { input: queryInput(search, endpoint.input, pathValues) }
   const [stray] = search === '' ? [] : new URLSearchParams(search).keys()
@@ -83,8 +97,11 @@ export const readInput = async (
   if (endpoint.takesFile) return { input: { ...pathValues, bytes: Buffer.concat(await readChunks(request, options)) } }
   if (endpoint.source === 'path') return { input: pathValues }
   checkContentType(headers)
-  const text = await readJsonText(components, request, options)
+  const { text, isDense } = await readJsonText(components, request, { admission: options, protocol: 'api' })
   // The body may be forwarded to a node of release 0.6.0, which takes 4.0 for an integer unless it has a tag.
-  const body = tagExactArguments(text)
-  return { input: parseJson(text, body), body }
+  const body = isDense ? await tagInSlices(text) : tagExactArguments(text)
+  if (isDense) await pause()
+  const input = parseJson(text, body)
+  if (isDense) await pause()
+  return { input, body, isDense }
 }

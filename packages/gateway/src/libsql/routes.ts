@@ -1,3 +1,4 @@
+import { pause } from '@dbcluster/base'
 import type { OperationOf } from '@dbcluster/client'
 import {
   answerCursor,
@@ -9,14 +10,14 @@ import {
   readV1,
   SqlStream,
   writeError,
-  writeMessage,
 } from '@dbcluster/libsql'
 import {
   LIBSQL_VALUES,
   singleStatementOf,
+  writeInSlices,
+  writeSingleAnswer,
   writeSingleError,
   writeSingleRead,
-  writeSingleValues,
 } from '@dbcluster/libsql/internal'
 import { DbClusterError, type ErrorBody, fromErrorBody, type RowsResult, valuesOf } from '@dbcluster/protocol'
 import { isRawResult } from '@dbcluster/protocol/internal'
@@ -69,7 +70,7 @@ const pipeline: Perform = (target, body) => {
     const plan = planOf(planner, statement.sql)
     if (plan !== undefined) return runAtNodes(target, isRead(plan) ? query : { op: 'execute', database, statement })
   }
-  return answerPipeline(open(target, given.baton), given.requests).then(writeMessage)
+  return answerPipeline(open(target, given.baton), given.requests).then(writeInSlices)
 }
 
 const runAtNodes = (target: Target, operation: OperationOf<'query' | 'execute'>): Promise<string> =>
@@ -78,7 +79,7 @@ const runAtNodes = (target: Target, operation: OperationOf<'query' | 'execute'>)
     ...target.caller,
   }).then(
     ({ result, meta }) =>
-      isRawResult(result) ? result.body : writeSingleValues(valuesOf(result as RowsResult), meta.durationMs),
+      isRawResult(result) ? result.body : writeSingleAnswer(valuesOf(result as RowsResult), meta.durationMs),
     writeSingleError,
   )
 
@@ -101,7 +102,7 @@ const cursor: Perform = async (target, body) => {
 const single =
   (type: 'execute' | 'batch'): Perform =>
   async (target, body) =>
-    writeMessage(await answerV1(open(target, null), readV1(type, body)))
+    writeInSlices(await answerV1(open(target, null), readV1(type, body)))
 
 /** Creates the routes for libSQL clients: https://github.com/tursodatabase/turso/blob/main/serverless/PROTOCOL.md */
 export const createLibsqlRoutes = (components: GuardComponents & CallComponents): readonly Route[] => {
@@ -112,11 +113,13 @@ export const createLibsqlRoutes = (components: GuardComponents & CallComponents)
     guard: createBufferedGuard(components, false),
     handle: async (request, admission) => {
       const { headers, pathValues, requestId, onDisconnect } = request
-      const text = await readJsonText(components, request, admission)
+      const { text, isDense } = await readJsonText(components, request, { admission, protocol: 'libsql' })
       const database = pathValues.database ?? databaseOfHost(headers.get('host'), config)
       const caller = { credential: admission.credential, requestId, onDisconnect, database }
       const target = { transport, config, caller, text, planner: refusingKeyedWrites(planner, headers) }
-      const body = await perform(target, parseLibsqlJson(text))
+      const given = parseLibsqlJson(text)
+      if (isDense) await pause()
+      const body = await perform(target, given)
       return { status: 200, headers: { 'content-type': 'application/json' }, body }
     },
   })

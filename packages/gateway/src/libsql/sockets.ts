@@ -161,7 +161,7 @@ export class LibsqlSockets {
         // Until it has a credential, a socket shares its limits with no other.
         free = (counted?.reservation ?? countFor(bearer ?? requestId)).reserveResponse(text.length)
         // A refused hello closes the socket, so only known clients get many values parsed.
-        if (checkDensity(text) && !hasGreeted)
+        if (checkDensity(text, 'libsql') && !hasGreeted)
           throw new DbClusterError('UNAUTHENTICATED', 'a large message came before the hello')
         await session.receive(text)
       } catch (error) {

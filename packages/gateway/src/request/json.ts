@@ -1,6 +1,6 @@
 import { DbClusterError, isDbClusterError, isInt64, normalizeInteger, parseJsonExactly } from '@dbcluster/protocol'
 import { parse } from 'lossless-json'
-import { INTEGER_MAX_CHARS, tagExactArguments } from './exact-arguments.js'
+import { INTEGER_MAX_CHARS, isWrittenDouble, tagExactArguments } from './exact-arguments.js'
 
 /**
  * Parses a request's JSON. Integers beyond ±(2^53-1) become bigints instead of being rounded, and an argument such as `4.0` stays a REAL.
@@ -39,12 +39,6 @@ const toInteger = (digits: string): number | bigint => {
   throw new DbClusterError('INVALID_VALUE', `an integer of ${digits.length} characters has more than 64 bits`, {
     hint: 'SQLite integers have 64 bits; send a text, or write the number with an exponent to round it to a REAL',
   })
-}
-
-/** JavaScript and Go write a double below 1e21 without an exponent. Other integers beyond 64 bits would lose digits as a REAL. */
-const isWrittenDouble = (digits: string): boolean => {
-  const [mantissa = '', exponent] = Number(digits).toExponential().replace('.', '').split('e')
-  return exponent !== undefined && mantissa.padEnd(digits.length, '0') === digits
 }
 
 const invalidJson = (text: string, error: unknown): DbClusterError => {

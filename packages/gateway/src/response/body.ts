@@ -20,8 +20,12 @@ const WRITE_OPTIONS = {
 export const writeBody = (fields: Fields, format: Format): string =>
   format === 'plain' ? `${write(fields, format)}\n` : write(fields, format)
 
+/** Rows whose fields were written beforehand. */
+export type WrittenRows = RowsResult['rows'] & { readonly fields: Fields }
+
 /** Returns the fields for rows. Each value is serialized once, even if the format contains it twice. */
 export const rowsFields = ({ columns, rows }: RowsResult, format: Format): Fields => {
+  if ('fields' in rows) return (rows as WrittenRows).fields
   const written = rows.map((row) => row.map((value) => write(value, format)))
   const arrays = new RawJson(`[${written.map((row) => `[${row.join(',')}]`).join(',')}]`)
   if (format === 'tagged') return { columns, rows: arrays }

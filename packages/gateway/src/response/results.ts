@@ -13,14 +13,15 @@ import { type Fields, type Format, rowsFields, writeBody } from './body.js'
 
 /** Returns the response fields of a query. */
 export const queryFields = (result: RowsResult | JsonRows, format: Format): Fields => {
-  if ('count' in result && (format === 'tagged' || isPlainAlready(result))) return jsonRowsFields(result, format)
+  if ('count' in result && isWrittenAlready(result, format)) return jsonRowsFields(result, format)
   const values = valuesOf(result)
   const { items, ...rest } = rowsFields(values, format)
   return { items, count: values.rows.length, ...rest }
 }
 
-/** The reader writes an infinity as `1e999`. A text with these characters only takes the slower way. */
-const isPlainAlready = ({ rows, objects }: JsonRows): boolean => objects !== undefined && !rows.includes('1e999')
+/** Whether a response can have the text of these rows. The reader writes an infinity as `1e999`. A text with these characters only takes the slower way. */
+export const isWrittenAlready = ({ rows, objects }: JsonRows, format: Format): boolean =>
+  format === 'tagged' || (objects !== undefined && !rows.includes('1e999'))
 
 const jsonRowsFields = ({ columns, count, rows, objects }: JsonRows, format: Format): Fields => ({
   items: objects === undefined ? undefined : new RawJson(objects),

@@ -11,14 +11,24 @@ const INTEGER_MIN_CHARS = 17
 export const parseJsonExactly = (text: string, toInteger: (digits: string) => unknown): unknown => {
   const tagged = tagLongIntegers(text)
   if (tagged === text) return JSON.parse(text)
-  return JSON.parse(tagged, (_, value: unknown) => {
+  // A reviver would take ten times as long.
+  const revive = (value: unknown): unknown => {
+    if (typeof value !== 'object' || value === null) return value
+    if (Array.isArray(value)) {
+      for (let at = 0; at < value.length; at++) value[at] = revive(value[at])
+      return value
+    }
     const digits = taggedDigits(value)
-    return digits === undefined ? value : toInteger(digits)
-  })
+    if (digits !== undefined) return toInteger(digits)
+    const fields = value as Record<string, unknown>
+    for (const name of Object.keys(fields)) fields[name] = revive(fields[name])
+    return fields
+  }
+  return revive(JSON.parse(tagged))
 }
 
-const taggedDigits = (value: unknown): string | undefined => {
-  if (typeof value !== 'object' || value === null || !('$int' in value)) return undefined
+const taggedDigits = (value: object): string | undefined => {
+  if (!('$int' in value)) return undefined
   const { $int: digits } = value
   return typeof digits === 'string' && /^-?\d+$/.test(digits) && Object.keys(value).length === 1 ? digits : undefined
 }

@@ -1,3 +1,4 @@
+import { pause } from '@dbcluster/base'
 import {
   type Consistency,
   type DataOperation,
@@ -19,6 +20,9 @@ import { readDataVersion, readSchema } from './schema.js'
 
 /** The operations that can be answered without rqlited, provided that all their statements are reads. */
 export type ReadOperation = Extract<DataOperation, { op: 'query' | 'execute' | 'batch' | 'transaction' | 'schema' }>
+
+/** The values of shorter rows are parsed within milliseconds. */
+const LONG_FROM_CHARS = 256 * 1024
 
 const READ_OPERATIONS: ReadonlySet<string> = new Set(['query', 'execute', 'batch', 'transaction', 'schema'])
 
@@ -46,10 +50,17 @@ export interface ReadRequest {
  * @throws DbClusterError if `source` throws, or if a statement fails and the result cannot report that error
  */
 export const answerRead = async (source: ReadSource, request: ReadRequest): Promise<unknown> => {
-  const { operation, statements, limits, withObjects = false } = request
+  const { operation, statements, withObjects = false } = request
   if (operation.op === 'schema') return operation.onlyVersion === true ? readDataVersion(source) : readSchema(source)
   const outcomes = await readChecked(source, statements, { stopsAtFailure: operation.op !== 'batch', withObjects })
   if (outcomes === undefined) return undefined
+  const result = resultOf(request, outcomes)
+  // The caller encodes the result next, which takes as long as its values did.
+  if (outcomes.reduce((sum, one) => sum + ('rows' in one ? one.rows.length : 0), 0) > LONG_FROM_CHARS) await pause()
+  return result
+}
+
+const resultOf = ({ operation, statements, limits }: ReadRequest, outcomes: readonly RowsOutcome[]): unknown => {
   const sizes = { limits, isApplied: false }
   if (operation.op === 'batch') return batchResult(asResults(statements, outcomes), sizes)
   if (operation.op === 'transaction')
@@ -57,7 +68,7 @@ export const answerRead = async (source: ReadSource, request: ReadRequest): Prom
   const [rows] = outcomes as readonly [RowsOutcome]
   if ('error' in rows) throw rows.error
   if (operation.op === 'execute') return { rowsAffected: 0, lastInsertId: 0, ...valuesOf(rows) }
-  return operation.json === undefined ? valuesOf(rows) : rows
+  return operation.op === 'query' && operation.json !== undefined ? rows : valuesOf(rows)
 }
 
 /** Runs a client's reads. @returns their outcomes, up to the first failure if `stopsAtFailure` is set; undefined if the source cannot answer */

@@ -1,7 +1,7 @@
+import { mapInSlices } from '@dbcluster/base'
 import { isDbClusterError, type RowsResult, valuesOf } from '@dbcluster/protocol'
 import { type KnownSchema, knownSchemaOf } from '@dbcluster/sql'
 import { factsOf } from '@dbcluster/sql/internal'
-import { mapInSlices } from '../in-slices.js'
 import { forOwnReads, type ReadSource, readOne } from './read.js'
 
 type Rows = RowsResult['rows']

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto'
+import { mapInSlices } from '@dbcluster/base'
 import { type DbClusterError, isDbClusterError, LIMITS } from '@dbcluster/protocol'
 import {
   afterDefinition,
@@ -44,7 +45,6 @@ import type { CheckedStatement } from '../check-statements.js'
 import { STAR } from '../entries/exact-rows.js'
 import type { Execution } from '../execution.js'
 import { atStatement, readFailure } from '../failures.js'
-import { mapInSlices } from '../in-slices.js'
 import { knownSchema } from '../lookups/known-schema.js'
 import type { Atomicity } from '../program.js'
 import { needsColumns } from '../reads/describe.js'

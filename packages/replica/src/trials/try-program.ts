@@ -1,3 +1,4 @@
+import { mapInSlices } from '@dbcluster/base'
 import { toDbClusterError } from '@dbcluster/protocol'
 import type { CheckedStatement } from '../check-statements.js'
 import { firstFailure, type StatementOutcome } from '../results.js'
@@ -51,7 +52,7 @@ const runTrial = async (rewriter: Rewriter): Promise<readonly StatementOutcome[]
     const sent = await rewriter.rewrite()
     const view = await openView(execution, () => (transaction ? [BEGIN] : []))
     try {
-      const steps = sent.map((statement) => stepOf(statement, false, execution.database.time.nowMs()))
+      const steps = await mapInSlices(sent, (statement) => stepOf(statement, false, execution.database.time.nowMs()))
       const result = view && (await runOnView(execution, view, { steps, timed: sent, stopsAtFailure: transaction }))
       if (result === undefined) return undefined
       const outcomes = result.outcomes.map((outcome, at) => outcomeOnView(sent[at] as CheckedStatement, outcome))

@@ -1,3 +1,4 @@
+import { mapInSlices } from '@dbcluster/base'
 import type { CheckedStatement } from '../check-statements.js'
 import { checkVersion } from '../entries/data-version.js'
 import { afterFailedDefinition, withExactRows } from '../entries/exact-rows.js'
@@ -45,7 +46,7 @@ export const loneWriteOf = async (
   // The commit of an open transaction needs no result rows, because the caller received them when each statement ran.
   const wantsRows = version === undefined && sent.some(needsColumns)
   const descriptions = wantsRows ? await resultColumns(execution, { given, sent }) : []
-  const planned = withExactRows(sent, descriptions)
+  const planned = (await mapInSlices(sent, (statement, at) => withExactRows([statement], [descriptions[at]]))).flat()
   const transaction = atomicity === 'transaction' || key !== undefined
   const send: LoneWrite['send'] = async () => {
     const { statements, collect, sentBy, ...layout } = writeUnits(planned, transaction, {
