@@ -1,12 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs'
 
-/** What some work has cost this thread. The times are processor time, so a busy machine does not change them. */
+/** What some work has cost this thread. The times are processor time, so waiting for a busy machine does not count. */
 export interface Cost {
   readonly totalMs: number
   /** The longest time for which the event loop ran no timer. */
   readonly heldMs: number
-  /** The most by which the heap has grown, as far as a timer could see. */
-  readonly heapBytes: number
 }
 
 const STAT = '/proc/thread-self/stat'
@@ -19,17 +17,19 @@ const usedMs = (): number => {
   return TICK_MS * (Number(user) + Number(system))
 }
 
-export const measure = async <T>(work: () => Promise<T>): Promise<Cost & { readonly result: T }> => {
-  const [firstMs, firstBytes] = [usedMs(), process.memoryUsage().heapUsed]
-  let [lastMs, heldMs, heapBytes] = [firstMs, 0, 0]
+/** Begins to measure this thread. @returns a function that ends it */
+export const startMeasuring = (): (() => Cost) => {
+  const firstMs = usedMs()
+  let [lastMs, heldMs] = [firstMs, 0]
   const note = (): void => {
     const nowMs = usedMs()
     heldMs = Math.max(heldMs, nowMs - lastMs)
-    heapBytes = Math.max(heapBytes, process.memoryUsage().heapUsed - firstBytes)
     lastMs = nowMs
   }
-  const timer = setInterval(note, 2 * TICK_MS)
-  const result = await work().finally(() => clearInterval(timer))
-  note()
-  return { result, heldMs, heapBytes, totalMs: lastMs - firstMs }
+  const timer = setInterval(note, TICK_MS)
+  return () => {
+    clearInterval(timer)
+    note()
+    return { heldMs, totalMs: lastMs - firstMs }
+  }
 }
