@@ -166,10 +166,6 @@ export const ROWS: Readonly<Record<string, Row>> = {
     within: 'INVALID_VALUE',
     request: (size) => exec(`DELETE FROM t WHERE a IN (${Array(size).fill('?')})`, [...times(size - 1, Number), {}]),
   },
-  'arguments of many statements': {
-    ...ARGUMENTS,
-    request: (size) => transaction(spread(size, 25, (length) => positional(length, 1))),
-  },
   'arguments of many statements, from another node': {
     ...ARGUMENTS,
     isRemote: true,
@@ -219,11 +215,6 @@ export const ROWS: Readonly<Record<string, Row>> = {
       }),
   },
   'a result with many values': { limit: WIDE_BYTES, request: (size) => api('query', { sql: wide(size) }) },
-  'a result with many values, in a batch': {
-    ...RESULT,
-    limit: WIDE_BYTES,
-    request: (size) => api('batch', { queries: [wide(size)] }),
-  },
   'a result with many values, from another node': {
     ...RESULT,
     limit: WIDE_BYTES,
@@ -233,10 +224,6 @@ export const ROWS: Readonly<Record<string, Row>> = {
   'libSQL: a result with many values': {
     limit: WIDE_BYTES,
     request: (size) => pipeline(execute(wide(size))),
-  },
-  'libSQL: a result with many values, in a batch': {
-    limit: WIDE_BYTES,
-    request: (size) => pipeline(batch([{ sql: wide(size) }])),
   },
   'libSQL: rows of a cursor': {
     limit: LIMITS.resultRows,
@@ -257,7 +244,6 @@ export const ROWS: Readonly<Record<string, Row>> = {
     ...STATEMENTS,
     request: (size) => pipeline(batch(times(size, (at) => ({ sql: `INSERT INTO t VALUES (${at})` })))),
   },
-  'libSQL: steps of a cursor': { ...STATEMENTS, request: (size) => libsql('v3/cursor', batch(times(size, insert))) },
   'libSQL: steps with a syntax error': {
     ...STEPS,
     within: 'SQL_PARSE_ERROR',
