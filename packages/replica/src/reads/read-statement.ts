@@ -21,12 +21,12 @@ export const boundRead = (
   args: SqlArgs | undefined,
   { types: withTypes = false }: Pick<Statement, 'types'> = {},
 ): ReadStatement => {
-  const { plan, values: all, renamesColumns } = withRealLookups({ plan: given, values: typedArguments(given, args) })
+  const { plan, values: all } = withRealLookups({ plan: given, values: typedArguments(given, args) })
   const { sql, values: typed } = withWholeTexts(plan, all)
   // `typed` may contain a `WholeReal` (a whole number to bind as REAL). The cast is safe, because the reader accepts such values.
   // Adding `WholeReal` to the public type `SqlValue` instead would break applications.
   const values = typed as readonly SqlValue[]
-  const written = sql === plan.sql && renamesColumns !== true ? undefined : { writtenSql: given.sql }
+  const written = sql === plan.sql ? undefined : { writtenSql: given.sql }
   const { names } = plan.parameters
   if (names.size === 0) return { sql, params: values, withTypes, ...written }
   const named = Object.fromEntries([...names].map(([name, number]) => [name, values[number - 1] ?? null]))

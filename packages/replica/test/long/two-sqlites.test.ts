@@ -180,6 +180,19 @@ test('a read finds its row although an index has the REAL as a text', async () =
   expect(await rows('PRAGMA integrity_check')).toEqual([['ok']])
 })
 
+test.each([
+  ['UNIQUE', "a || ':' || b"],
+  ['', "a || ' ' || b"],
+])('a read finds its row although an index joins a REAL of a column without a type: %s %s', async (unique, key) => {
+  for (const sql of ['DROP TABLE IF EXISTS pairs', 'CREATE TABLE pairs (a, b)']) await execute(sql)
+  await execute(`CREATE ${unique} INDEX by_pair ON pairs (${key})`)
+  await execute('INSERT INTO pairs VALUES (0.1 + 0.2, 1)')
+  const wanted = key.replace('a', '?').replace('b', '1')
+  expect((await query(`SELECT b FROM pairs WHERE ${key} = ${wanted}`, [0.1 + 0.2])).rows).toEqual([[1]])
+  expect(await rows('PRAGMA integrity_check')).toEqual([['ok']])
+  await execute('DROP TABLE pairs')
+})
+
 describe('a REAL argument that a write has turned into a text', () => {
   const LONG = 1735689600123456
   const VALUES = [LONG, 0.1 + 0.2, 1e15, -1e-7 / 3, 19.99, 1e100, 42, 98.58825367410995]
@@ -191,10 +204,12 @@ describe('a REAL argument that a write has turned into a text', () => {
     for (const value of VALUES) await execute('INSERT INTO keys VALUES (NULL, ?1, ?1, ?1, ?1)', [real(value)])
     // Other columns do not turn the argument into that text, so these rows must not match.
     await execute('INSERT INTO keys SELECT NULL, NULL, k, k, k FROM keys')
+    // A write does not find these texts by their REALs.
+    await execute(`INSERT INTO keys (k) VALUES ('${LONG}.0'), ('${0.1 + 0.2}')`)
   })
 
   test.each([
-    ...['k', 'i', 'r', 'any'].flatMap((column) => [`${column} = ?1`, `${column} NOT IN (7, ?1)`]),
+    ...['k', 'i', 'r', 'any'].flatMap((column) => [`${column} = ?1`, `${column} NOT IN (7, ?1)`, `${column} >= ?1`]),
     '?1 == (keys.k)',
     'k <> ?1',
     'k IS ?1',
@@ -204,6 +219,11 @@ describe('a REAL argument that a write has turned into a text', () => {
     'k IN (19.99, ?1, ?1)',
     'NOT k = ?1 AND r != ?1',
     'id IN (SELECT id FROM renamed WHERE name = ?1)',
+    'k BETWEEN ?1 AND ?1',
+    '?1 < k',
+    '(k, id) > (?1, 0)',
+    '?1 IN (SELECT name FROM renamed)',
+    `k IN (?1, ${LONG}.0) OR k < -3.3333333333333334e-8`,
   ])('selects the rows that it updates: %s', async (condition) => {
     for (const value of VALUES) {
       const updated = await execute(`UPDATE keys SET i = i WHERE ${condition} RETURNING id`, [real(value)])
@@ -212,14 +232,12 @@ describe('a REAL argument that a write has turned into a text', () => {
     }
   })
 
-  test('keeps the names of the result, the other arguments and the index', async () => {
+  test('keeps the names of the result and the other arguments', async () => {
     const statement = { sql: 'SELECT :a, k = :k, @b FROM keys WHERE k = :k', args: { a: 'a\0', k: real(LONG), b: 2 } }
     expect(await world.result({ op: 'query', database, statement })).toMatchObject({
       columns: [':a', 'k = :k', '@b'],
       rows: [['a\0', 1, 2]],
     })
-    const plan = await query('EXPLAIN QUERY PLAN SELECT r FROM keys WHERE id > ? AND k = ?', [0, real(LONG)])
-    expect(String(plan.rows)).not.toMatch(/SCAN|PRIMARY KEY/)
   })
 })
 

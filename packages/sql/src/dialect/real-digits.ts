@@ -23,10 +23,6 @@ const TAKES_JSON = /^jsonb?_(?:array|insert|object|quote|replace|set)$/
 /** The declared type of the column that a token names. */
 export type ColumnTypes = (at: number) => string | undefined
 
-/** In `first || ' ' || last`, columns without a type hold words. */
-const isBesideSpace = (tree: Tree, at: number): boolean =>
-  [-1, 1].some((side) => tree.text(at + side) === '||' && /^',? '$/.test(tree.text(at + 2 * side)))
-
 /** Makes the REALs that an expression of a definition turns into texts have 15 digits. */
 export class RealDigits {
   readonly #statement: Statement
@@ -40,25 +36,19 @@ export class RealDigits {
         ? /^[\d_]*[.e]/i.test(tree.text(at))
         : /^(?:julianday|round)$/.test(tree.name(at)) ||
           REAL_TYPE.test(tree.keyword(at - 1) === 'AS' ? tree.name(at) : (typeAt(at) ?? ''))
-    // Reads cannot use an index that is rewritten.
-    const isIndex = statement.tree.keyword(1) === 'INDEX'
     this.#mayBeReal = (tree, at) =>
-      (/^(?:|any)$/i.test(typeAt(at) ?? 'none') && !(isIndex && isBesideSpace(tree, at))) ||
-      tree.text(at) === '->>' ||
-      tree.name(at) === 'json_extract'
+      /^(?:|any)$/i.test(typeAt(at) ?? 'none') || tree.text(at) === '->>' || tree.name(at) === 'json_extract'
   }
 
   /** Looks at the operands of one expression. */
-  visit({ kind, name, operands }: Expression, position: Position): void {
+  visit({ kind, name, operands }: Expression): void {
     const joins = kind === 'cast' ? TEXT_TYPE.test(name) : JOINS_TEXTS.test(name)
     const isFormat = /^(?:printf|format)$/.test(name)
     const format =
       isFormat && operands[0] ? this.#statement.text(operands[0], /^(?:[^%]|%[-\d.]{0,20}[sqQw%])*$/) : undefined
     const texts = /^substr/.test(name) ? operands.slice(0, 1) : operands
     if (!joins && format === undefined && !TAKES_TEXTS.test(name) && !TAKES_JSON.test(name)) return
-    // An upsert must name a unique index by its exact expression, so that stays as it is unless it surely has REALs.
-    const isStrict = joins && position.kind !== 'unique'
-    for (const operand of texts) this.#fix(operand, isStrict, TAKES_JSON.test(name))
+    for (const operand of texts) this.#fix(operand, joins, TAKES_JSON.test(name))
   }
 
   /** The affinity of a generated column makes a text of its value. */

@@ -85,7 +85,7 @@ const rewriteExpressions = (
   let aliases = 0
   const visit = (found: Expression, position: Position): void => {
     const { kind, name } = found
-    if (kind !== 'result' && position.kind !== 'statement' && position.kind !== 'view') digits?.visit(found, position)
+    if (kind !== 'result' && position.kind !== 'statement' && position.kind !== 'view') digits?.visit(found)
     if (kind === 'call' || kind === 'table') rewriteCall(statement, found, position)
     else if (kind === 'operation' && name.startsWith('->')) rewriteArrow(statement, found, position)
     else if (kind === 'operation' && /LIKE|GLOB/.test(name)) rewriteLike(statement, found, position)

@@ -37,7 +37,7 @@ describe('a statement that all versions run alike', () => {
     'ALTER TABLE t ADD COLUMN glob TEXT',
     'CREATE VIEW log(n) AS SELECT sqrt(price) FROM t',
     "CREATE INDEX i ON t (substr(at, 1, 7), lower(j ->> 'a'), name || ':' || n, CAST(j ->> 'a' AS INTEGER), price * n)",
-    "CREATE UNIQUE INDEX i ON t (j || name) WHERE lower(name) LIKE 'a%'",
+    "CREATE UNIQUE INDEX i ON t (name || n) WHERE lower(name) LIKE 'a%'",
     'ALTER TABLE t ADD COLUMN x TEXT DEFAULT 1e2',
     'ALTER TABLE t ADD COLUMN x DEFAULT 1.5',
     "INSERT INTO t(n) VALUES (1) ON CONFLICT (date(at)) WHERE name LIKE 'a%' DO NOTHING",
@@ -159,7 +159,7 @@ describe('a definition', () => {
     "strftime('%Y', at)",
     'substr(first, 1, 2)',
   ])('of an index on %s still serves the query', (expression) => {
-    const table = 'CREATE TABLE p (first, last, email VARCHAR(80), kind ENUM, j, at DATETIME)'
+    const table = 'CREATE TABLE p (first TEXT, last TEXT, email VARCHAR(80), kind ENUM, j, at DATETIME)'
     const rows = openReader()
     for (const sql of [table, `CREATE INDEX i ON p (${expression})`]) rows(rewrite(sql, recommended, schemaOf(table)))
     expect(String(rows(`EXPLAIN QUERY PLAN SELECT * FROM p WHERE ${expression} = 'a'`))).toContain(
