@@ -1,4 +1,5 @@
 import { BurstDetector, backoffMs, LruMap, monotonicMs } from '@dbcluster/base'
+import { SuspendWatch } from '@dbcluster/base/portable'
 import type { GrantedLease, LeaseRequest } from '@dbcluster/query'
 import { Renewals, type Reporter, type RequestRenewal } from './renewals.js'
 
@@ -36,6 +37,9 @@ export class LeaseTable {
   /** When the leases on each file, or of each key, were last revoked, by `monotonicMs`. */
   readonly #revokedAtMs = new LruMap<number>(REVOCATIONS_MAX)
   #lastRevokedAtMs = Number.NEGATIVE_INFINITY
+  readonly #suspends = new SuspendWatch(monotonicMs)
+  /** When this process last noticed that the machine had been suspended. */
+  #resumedAtMs = Number.NEGATIVE_INFINITY
 
   constructor({ requestLease, requestRenewal, busyReads = BUSY.reads }: LeaseSource) {
     this.request = requestLease
@@ -58,7 +62,13 @@ export class LeaseTable {
     this.#revokedAtMs.set(pathOrSubject, this.#lastRevokedAtMs)
   }
 
+  /** A suspend of the machine revokes all earlier leases, because their clock has stood still. */
   isRevoked({ file, account, revokedAs, sinceMs }: GrantedLease): boolean {
+    if (this.#suspends.takeMs() > 0) {
+      this.#resumedAtMs = monotonicMs()
+      this.renewals.ignoreUntil(this.#resumedAtMs)
+    }
+    if (sinceMs <= this.#resumedAtMs) return true
     if (sinceMs > this.#lastRevokedAtMs) return false
     const isLater = (key = ''): boolean => sinceMs <= (this.#revokedAtMs.peek(key) ?? Number.NEGATIVE_INFINITY)
     return isLater(file.path) || isLater(revokedAs ?? account?.subject)

@@ -21,6 +21,7 @@ export class Renewals {
   readonly #revoke: (subject: string) => void
   readonly #reporters = new Set<Reporter>()
   #last: LeaseRenewal | undefined
+  #ignoredUntilMs = Number.NEGATIVE_INFINITY
   #pending: Promise<void> | undefined
   #timer: NodeJS.Timeout | undefined
 
@@ -36,11 +37,16 @@ export class Renewals {
 
   /** Whether a standing lease serves a read that arrived at this time. `unknown`: {@link pending} will show it. */
   check({ epochs }: NonNullable<GrantedLease['standing']>, atMs: number): 'valid' | 'unknown' | 'ended' {
-    const last = this.#last
+    const last = (this.#last?.atMs ?? 0) > this.#ignoredUntilMs ? this.#last : undefined
     if ((last?.untilMs ?? atMs) - atMs < RENEW_MS) this.#pending ??= this.#renew()
     if (last === undefined || atMs >= last.untilMs) return 'unknown'
     for (const epoch of epochs) if (atMs >= (last.supports[epoch] ?? atMs)) return 'ended'
     return 'valid'
+  }
+
+  /** No renewal from this time or earlier extends a lease, also if it is still on its way. */
+  ignoreUntil(atMs: number): void {
+    this.#ignoredUntilMs = atMs
   }
 
   /** Puts the reads of a lease into the next report. */

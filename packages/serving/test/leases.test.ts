@@ -71,6 +71,20 @@ it.each<[string, number, Partial<LeaseRenewal> | undefined]>([
   expect(await readAll()).toEqual([])
 })
 
+it('uses no lease or renewal from before the machine was suspended', async () => {
+  const { node, table, readAll } = await standingLeases()
+  expect(await readAll()).toHaveLength(1)
+  jest.setSystemTime(Date.now() + 5_000)
+  expect(table.of('key', 'users').current()).toBeUndefined()
+  expect(await readAll()).toEqual([])
+  // The renewal from before would still extend a new lease that has run out.
+  jest.advanceTimersByTime(1)
+  Object.assign(node, { grants: true, renewal: undefined })
+  const standing = { epochs: ['e'], untilMs: Number.POSITIVE_INFINITY, name: 'users', caller: 'app/key:k' }
+  expect(table.renewals.check(standing, monotonicMs())).toBe('unknown')
+  expect(await table.of('key', 'orders').next()).toBeDefined()
+})
+
 it('reports the last reads of a burst once, and then stays silent', async () => {
   const { node, table } = await standingLeases()
   for (let read = 0; read < 3; read += 1) table.of('key', 'users').served()

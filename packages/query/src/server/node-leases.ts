@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { monotonicMs } from '@dbcluster/base'
+import { SuspendWatch } from '@dbcluster/base/portable'
 import { encodeMessage, STANDING_LEASE_PROTOCOL } from '@dbcluster/protocol'
 import {
   type DatabaseComponents,
@@ -19,12 +20,14 @@ export const nodeLeases =
   (databases) => {
     const { periodMs = 1_000, startsAtMs = 0 } = memory ?? {}
     const Leases = memory === undefined ? UnconnectedLeases : StandingLeases
+    const suspends = new SuspendWatch(monotonicMs)
     let isStored = false
     return new Leases(
       { peerId: network.peerId, run: randomBytes(8).toString('hex'), periodMs, startsAtMs },
       {
         ...databases,
         nowMs: monotonicMs,
+        takeSuspendedMs: () => suspends.takeMs(),
         callAfter: (delayMs, call) => {
           const timer = setTimeout(call, delayMs).unref()
           return () => clearTimeout(timer)

@@ -22,6 +22,8 @@ const FIRST_PAUSE_SHARE = 1 / 200
 /** What the leases need from their node. */
 export interface StandingLeasesComponents {
   nowMs(): number
+  /** How long `nowMs` may have stood still since the last call, because the machine was suspended. */
+  takeSuspendedMs(): number
   /** Runs `call` after a delay. @returns a function that cancels the timer */
   callAfter(delayMs: number, call: () => void): () => void
   /** Returns a random number that is at least 0 and less than 1. */
@@ -58,7 +60,10 @@ export class StandingLeases {
     this.#core = new LeaseCore(config)
   }
 
+  /** Each use of a lease reads the time first, and so notices a suspend. */
   nowMs(): number {
+    const suspendedMs = this.#components.takeSuspendedMs()
+    if (suspendedMs > 0) this.#core.holder.onSuspended(suspendedMs)
     return this.#components.nowMs()
   }
 

@@ -43,6 +43,8 @@ export class Holder {
   /** The time at which this node last sent a heartbeat to each voter. */
   readonly #heartbeatsMs = new Map<string, number>()
   #ids = 0
+  /** Heartbeats carry the time plus this, so that a suspend also shortens the support that is still on its way. */
+  #suspendedMs = 0
 
   constructor(config: LeaseConfig, emit: Emit) {
     this.#config = config
@@ -109,9 +111,18 @@ export class Holder {
     if (grantor !== undefined) this.#ask(lease, grantor, nowMs)
   }
 
-  onSupport(from: string, { run, epoch, untilMs }: MessageOf<'support'>): void {
+  onSupport(from: string, { run, epoch, untilMs: sentUntilMs }: MessageOf<'support'>): void {
+    const untilMs = sentUntilMs - this.#suspendedMs
     if (run === this.#config.run && untilMs > (this.#supports.get(from)?.untilMs ?? NEVER))
       this.#supports.set(from, { epoch, untilMs })
+  }
+
+  /** The clock of this node has stood still for so long, while the clocks of the voters went on. */
+  onSuspended(forMs: number): void {
+    this.#suspendedMs += forMs
+    for (const [voter, { epoch, untilMs }] of this.#supports)
+      this.#supports.set(voter, { epoch, untilMs: untilMs - forMs })
+    for (const voter of this.#heartbeatsMs.keys()) this.#heartbeatsMs.set(voter, NEVER)
   }
 
   onRecall(from: string, { name, id }: MessageOf<'recall'>): void {
@@ -168,7 +179,7 @@ export class Holder {
 
   #sendHeartbeat(to: string, nowMs: number): void {
     this.#heartbeatsMs.set(to, nowMs)
-    this.#emit({ type: 'send', to, message: { type: 'heartbeat', sentAtMs: nowMs } })
+    this.#emit({ type: 'send', to, message: { type: 'heartbeat', sentAtMs: nowMs + this.#suspendedMs } })
   }
 
   /** Whether to replace an unusable lease. The lease must once have had a majority's promises, and a majority must be answering heartbeats now. */

@@ -39,7 +39,7 @@ export class LeaseCore {
     this.#giver = new Giver(config, emit)
   }
 
-  get holder(): Pick<Holder, 'has' | 'held' | 'basis' | 'supports'> {
+  get holder(): Pick<Holder, 'has' | 'held' | 'basis' | 'supports' | 'onSuspended'> {
     return this.#holder
   }
 

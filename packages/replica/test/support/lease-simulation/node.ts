@@ -45,19 +45,29 @@ export class SimulatedNode {
   /** The epochs behind the lease of the serving process. */
   #lent: readonly string[] | undefined
   #revoking: Promise<void> | undefined
+  /** The periods in which the machine was suspended, in true time. */
+  readonly #suspends: { readonly fromMs: number; readonly forMs: number }[] = []
 
   constructor(truth: Truth, disk: Disk) {
     const { time } = truth
     const { peerId } = disk
     // The clock of a machine starts again with it.
     const offsetMs = -time.nowMs
-    const nowMs = (): number => offsetMs + time.nowMs * disk.rate
+    const stoodMs = (): number =>
+      this.#suspends.reduce((sum, { fromMs, forMs }) => sum + Math.min(time.nowMs - fromMs, forMs), 0)
+    const nowMs = (): number => offsetMs + (time.nowMs - stoodMs()) * disk.rate
+    let reportedMs = 0
     this.disk = disk
     this.#truth = truth
     this.leases = new StandingLeases(
       { peerId, run: `${peerId}@${time.random()}`, periodMs: PERIOD_MS, startsAtMs: nowMs() + PERIOD_MS },
       {
         nowMs,
+        takeSuspendedMs: () => {
+          const newMs = stoodMs() - reportedMs
+          reportedMs += newMs
+          return newMs * disk.rate
+        },
         callAfter: (delayMs, call) => this.callAfter(delayMs, call),
         random: () => time.random(),
         reaches: () => true,
@@ -89,6 +99,13 @@ export class SimulatedNode {
     }
     let cancel = time.callAfter(delayMs / this.disk.rate, attempt)
     return () => cancel()
+  }
+
+  /** Stops the machine with its monotonic clock. Only the wall clock shows that afterwards. */
+  suspend(forMs: number): void {
+    const fromMs = this.#truth.time.nowMs
+    this.#suspends.push({ fromMs, forMs })
+    this.frozenUntilMs = fromMs + forMs
   }
 
   /** The replica hears who leads and who votes. */

@@ -112,6 +112,19 @@ export const TRAPS = {
     world.elect('a')
     await world.run(2 * PERIOD_MS)
   },
+  'a machine that is suspended while support is on its way': async (seed) => {
+    const world = await reading(new World(seed, 3), 'ab')
+    const sleeper = seed % 2 === 0 ? 'a' : 'b'
+    world.lagMs = 200
+    await world.run(PERIOD_MS / 2)
+    world.node(sleeper).suspend(3 * PERIOD_MS)
+    world.lagMs = 0
+    world.writeAt('c')
+    await world.run(4 * PERIOD_MS)
+    if (world.acknowledged === 0) throw new Error('stall: no write during the suspend')
+    world.writeAt(sleeper)
+    if (!(await world.run(4 * PERIOD_MS, () => world.acknowledged > 1))) throw new Error('stall: no lease after it')
+  },
   'a leader that remembers old voters': async (seed) => {
     const world = new World(seed, 3)
     world.raft = { ...world.raft, voters: ['a', 'd', 'e'] }
