@@ -32,6 +32,10 @@ export interface StatementOutcome<T = Row> {
   readonly columns?: readonly string[]
   /** The same rows as arrays: keeps columns that share a name apart. */
   readonly values?: readonly (readonly SqlValue[])[]
+  /** For a statement with `types: true`: the declared type of each column; null for an expression. */
+  readonly types?: readonly (string | null)[]
+  /** With `types`: the whole numbers that are REALs, each as `row * columns.length + column`. */
+  readonly reals?: readonly number[]
 }
 
 /** What one write did, and how it was served. */
@@ -65,6 +69,7 @@ export const toOutcome = <T = Row>(result: WriteResult): StatementOutcome<T> => 
         columns: result.columns,
         rows: toObjects<T>({ columns: result.columns, rows: result.rows }),
         values: result.rows,
+        ...(result.types && { types: result.types, reals: result.reals ?? [] }),
       }
     : {}),
 })

@@ -8,7 +8,7 @@ export type StatementInput =
   | string
   | SqlFragment
   | readonly [sql: string, args?: SqlInputArgs]
-  | { readonly sql: string; readonly args?: SqlInputArgs; readonly assert?: boolean }
+  | { readonly sql: string; readonly args?: SqlInputArgs; readonly assert?: boolean; readonly types?: boolean }
 
 /** Makes a statement of what the caller gave. @throws TypeError for something that is no statement */
 export const toStatement = (input: StatementInput, args?: SqlInputArgs, where = 'the statement'): WireStatement => {
@@ -35,14 +35,16 @@ interface Parts {
   readonly sql: unknown
   readonly args?: SqlInputArgs | undefined
   readonly assert?: boolean
+  readonly types?: boolean
 }
 
-const build = ({ sql, args, assert }: Parts, where: string): WireStatement => {
+const build = ({ sql, args, assert, types }: Parts, where: string): WireStatement => {
   if (typeof sql !== 'string') throw new TypeError(`${where} has no SQL text`)
   return {
     sql,
     ...(args === undefined ? {} : { args: toArgs(args, where) }),
     ...(assert === undefined ? {} : { assert }),
+    ...(types && { types }),
   }
 }
 

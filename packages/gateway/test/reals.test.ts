@@ -1,4 +1,4 @@
-import { createHttpTransport } from '@dbcluster/client'
+import { createClient, createHttpTransport } from '@dbcluster/client'
 import type { RawRequest } from '@dbcluster/protocol/internal'
 import { expect, test } from '@jest/globals'
 import { createGateway, serveGateway } from '../src/index.js'
@@ -88,6 +88,34 @@ test('the HTTP transport of the SDK sends a whole REAL on', async () => {
   try {
     await client.call(operation as never, { credential: KEY, requestId: 'r', timeoutMs: 60_000 })
     expect(transport.calls[0]?.operation).toMatchObject(operation)
+  } finally {
+    await client.close()
+    await server.close()
+  }
+})
+
+test('a statement of a list can ask which whole numbers are REALs, through the SDK', async () => {
+  const typed = { types: ['REAL', null], reals: [0] }
+  const transport = new RecordingTransport(() => ({
+    results: [{ ...WRITTEN, columns: ['a', 'b'], rows: [[1, 1]], ...typed }],
+    transaction: 't',
+  }))
+  const server = await serveGateway(createGateway()({ transport, logger: createMemoryLogger().logger }), { port: 0 })
+  const client = createClient({ url: server.url, apiKey: KEY })
+  const statements = [{ sql: 'x', types: true }]
+  try {
+    const db = await client.database('users', { open: false })
+    const lists = [
+      (await db.batch(statements)).results,
+      (await db.transaction(statements)).results,
+      await db.begin().batch(statements),
+    ]
+    expect(lists).toMatchObject([[typed], [typed], [typed]])
+    expect(transport.calls.map(({ operation }) => operation)).toMatchObject([
+      { statements },
+      { statements },
+      { statements },
+    ])
   } finally {
     await client.close()
     await server.close()

@@ -9,6 +9,8 @@ import { toLiteral, toScriptValue, toShown, toText } from './value-text.js'
 export interface Rows {
   readonly columns: readonly string[]
   readonly rows: readonly (readonly SqlValue[])[]
+  /** The whole numbers that are REALs, each as `row * columns.length + column`. */
+  readonly reals?: readonly number[]
 }
 
 /** How to print them. What is undefined follows from the mode. */
@@ -34,9 +36,11 @@ const MODES = {
   list: (result, options) => separated(result, options, { separator: '|', toField: (text) => text }),
   tabs: (result, options) => separated(result, options, { separator: '\t', toField: (text) => text }),
   csv: (result, options) => separated(result, options, { separator: ',', toField: toCsvField }),
-  quote: ({ rows }) => rows.map((row) => row.map(toLiteral).join(',')).join('\n'),
-  insert: ({ rows }, { table }) =>
-    rows.map((row) => `INSERT INTO ${quoteIdentifier(table)} VALUES(${row.map(toScriptValue).join(',')});`).join('\n'),
+  quote: (result) => literalsOf(result, toLiteral).join('\n'),
+  insert: (result, { table }) =>
+    literalsOf(result, toScriptValue)
+      .map((values) => `INSERT INTO ${quoteIdentifier(table)} VALUES(${values});`)
+      .join('\n'),
   json: ({ columns, rows }) => {
     const names = columns.map((name) => JSON.stringify(name))
     // Written by hand, because columns may have the same name.
@@ -61,6 +65,19 @@ export const MODE_NAMES = Object.keys(MODES) as readonly ModeName[]
 
 /** Whether a text is the name of a mode. */
 export const isMode = (name: string): name is ModeName => Object.hasOwn(MODES, name)
+
+/** Whether a mode writes SQL, in which `1.0` and `1` are different values. It needs {@link Rows.reals}. */
+export const writesSql = (mode: ModeName): boolean => mode === 'quote' || mode === 'insert'
+
+const literalsOf = ({ columns, rows, reals }: Rows, toSql: (value: SqlValue) => string): readonly string[] => {
+  const wholeReals = new Set(reals)
+  const toTyped = (value: SqlValue, position: number): string => {
+    // An INTEGER beyond the safe ones is a bigint.
+    const isReal = typeof value === 'number' && (wholeReals.has(position) || !Number.isSafeInteger(value))
+    return isReal ? toSql(value).replace(/^-?\d+$/, '$&.0') : toSql(value)
+  }
+  return rows.map((row, index) => row.map((value, at) => toTyped(value, index * columns.length + at)).join(','))
+}
 
 const toOneLine = (value: SqlValue, { width, nullText = 'NULL' }: FormatOptions): string =>
   withoutControls(width === undefined ? toText(value, nullText) : toShown(value, nullText))

@@ -25,10 +25,10 @@ export class OpenTransaction {
   }
 
   /** Runs a statement. A refused statement changes nothing, and the transaction goes on. @throws DbClusterError */
-  async run(sql: string, signal: AbortSignal): Promise<Outcome> {
+  async run(statement: { readonly sql: string; readonly types: boolean }, signal: AbortSignal): Promise<Outcome> {
     if (this.isOver) throw ended('the transaction has ended, so this statement was not run', START_OVER)
     try {
-      const outcome = await performWithin(this.#transaction, sql, signal)
+      const outcome = await performWithin(this.#transaction, statement, signal)
       this.count++
       return outcome
     } catch (thrown) {

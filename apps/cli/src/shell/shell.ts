@@ -3,6 +3,7 @@ import { DbClusterError } from '@dbcluster/protocol'
 import { transactionControl } from '@dbcluster/sql'
 import type { Screen } from '../terminal/screen.js'
 import { formatMs } from '../terminal/units.js'
+import { writesSql } from './modes.js'
 import { OpenTransaction } from './open-transaction.js'
 import { type Outcome, perform, performTogether } from './perform.js'
 import type { Results } from './results.js'
@@ -54,6 +55,11 @@ export class Shell {
     return this.#database
   }
 
+  /** Whether the output mode must know which whole numbers are REALs. */
+  get needsReals(): boolean {
+    return writesSql(this.results.settings.mode)
+  }
+
   /** Whether BEGIN was given, and neither COMMIT nor ROLLBACK since. */
   get isInTransaction(): boolean {
     return this.#transaction !== undefined
@@ -96,7 +102,8 @@ export class Shell {
       return control.kind === 'commit' ? this.#commit(signal) : this.#rollback()
     const transaction = this.#transaction
     if (transaction === undefined) return this.#show(async () => [await perform(this, sql, signal)])
-    if (transaction instanceof OpenTransaction) return this.#show(async () => [await transaction.run(sql, signal)])
+    if (transaction instanceof OpenTransaction)
+      return this.#show(async () => [await transaction.run({ sql, types: this.needsReals }, signal)])
     transaction.add(sql)
     const count = transaction.statements.length
     this.#answer(`${count} ${count === 1 ? 'statement waits' : 'statements wait'} for COMMIT`)

@@ -1,6 +1,10 @@
 import { stripVTControlCharacters } from 'node:util'
+import type { Client, Database } from '@dbcluster/client'
 import { describe, expect, test } from '@jest/globals'
 import { type FormatOptions, formatRows, type ModeName, type Rows } from '../../src/shell/modes.js'
+import { Results } from '../../src/shell/results.js'
+import { Shell } from '../../src/shell/shell.js'
+import { WriteKeys } from '../../src/shell/write-keys.js'
 
 const OPTIONS: FormatOptions = {
   headers: undefined,
@@ -12,6 +16,51 @@ const OPTIONS: FormatOptions = {
 
 const format = (mode: ModeName, rows: Rows, options: Partial<FormatOptions> = {}): string =>
   stripVTControlCharacters(formatRows(mode, rows, { ...OPTIONS, ...options }))
+
+test.each<[string, boolean, boolean, string[]]>([
+  ['a read', false, false, ['SELECT * FROM t']],
+  ['a write', false, false, ['DELETE FROM t RETURNING *']],
+  ['a write with a key', true, false, ['DELETE FROM t RETURNING *']],
+  ['a transaction of a script', false, false, ['BEGIN', 'SELECT * FROM t', 'COMMIT']],
+  ['an open transaction', false, true, ['BEGIN', 'SELECT * FROM t']],
+])('the mode insert keeps a whole REAL of %s', async (_, key, isTyped, script) => {
+  const rows = {
+    columns: ['a', 'b'],
+    values: [
+      [1, 1],
+      [2 ** 60, -3],
+      [1e21, 0.5],
+    ],
+  }
+  // As the nodes do, it names the REALs only on request.
+  const results = async ([first]: readonly { readonly types?: boolean }[]) => [
+    { ...rows, ...(first?.types && { reals: [0, 2, 3, 4] }) },
+  ]
+  const list = async (statements: Parameters<typeof results>[0]) => ({ results: await results(statements) })
+  const one = async () => rows
+  const database = {
+    query: one,
+    execute: one,
+    batch: list,
+    transaction: list,
+    begin: () => ({ execute: one, batch: results }),
+  }
+  let printed = ''
+  const [screen, notes] = [
+    {
+      write: (text: string) => {
+        printed += text
+      },
+    },
+    { write: () => undefined },
+  ]
+  const shell = new Shell({
+    ...{ client: {} as Client, database: database as unknown as Database, keys: new WriteKeys(key, notes) },
+    ...{ results: new Results(screen, { mode: 'insert' }), notes, interactive: false, bail: true },
+  })
+  for (const sql of script) await shell.run(sql, new AbortController().signal, isTyped)
+  expect(printed.match(/(?<=VALUES\().*(?=\))/g)).toEqual(['1.0,1', '1152921504606847000.0,-3.0', '1e+21,0.5'])
+})
 
 const USERS: Rows = {
   columns: ['id', 'name', 'photo'],

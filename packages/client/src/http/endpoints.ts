@@ -18,10 +18,11 @@ export interface HttpCall {
   readonly body?: string | Uint8Array<ArrayBuffer>
 }
 
-const plain = ({ sql, args, assert }: WireStatement): Partial<WireStatement> => ({
+const plain = ({ sql, args, assert, types }: WireStatement): Partial<WireStatement> => ({
   sql,
   ...(args === undefined ? {} : { args }),
   ...(assert === undefined ? {} : { assert }),
+  ...(types && { types }),
 })
 
 const plainList = (statements: readonly WireStatement[]): unknown => statements.map(plain)

@@ -45,6 +45,7 @@ export const readMeta = (answer: Json, attempt: number): ResultMeta => {
 
 /** Rows, with tagged values as JavaScript values. */
 export const readRows = (answer: Json): RowsResult => ({
+  ...(!!answer.types && { types: answer.types as readonly string[], reals: answer.reals as readonly number[] }),
   columns: answer.columns as readonly string[],
   rows: (answer.rows as readonly (readonly unknown[])[]).map((row) => row.map(readValue)),
 })
@@ -58,9 +59,7 @@ const readWrite = (answer: Json): WriteResult => ({
 
 /** One database of a query over many. */
 const readEntry = ({ columns, rows, types, reals, count: _, ...entry }: Json): Json =>
-  columns === undefined
-    ? entry
-    : { ...entry, result: { ...readRows({ columns, rows }), ...(!!types && { types, reals }) } }
+  columns === undefined ? entry : { ...entry, result: readRows({ columns, rows, types, reals }) }
 
 const replayedIn = ({ replayed }: Json): Json => (replayed === true ? { replayed } : {})
 

@@ -30,6 +30,8 @@ const assert = Type.Optional(
   Type.Boolean({ description: 'a read whose first value must be true, or everything is rolled back' }),
 )
 
+const types = Type.Optional(Type.Boolean({ description: 'whether the rows come with types and reals' }))
+
 const statements = (fields: TProperties): Form => ({
   schema: (declared) => ({
     ...declared,
@@ -92,9 +94,9 @@ export const FORMS: Partial<Record<FieldForm, Form>> = {
     read: Number,
   },
   sql: { schema: instead(Type.String()), read: checkSql },
-  statement: { spreadsTo: STATEMENT, read: (request: StatementInput) => toStatement(request, '') },
-  statements: statements(STATEMENT),
-  statementsOrAssertions: statements({ ...STATEMENT, assert }),
+  statement: { spreadsTo: STATEMENT, read: ({ sql, args }: StatementInput) => toStatement({ sql, args }, '') },
+  statements: statements({ ...STATEMENT, types }),
+  statementsOrAssertions: statements({ ...STATEMENT, assert, types }),
   ifTrue: { read: (value: boolean) => value || undefined },
   ifFalse: { read: (value: boolean) => (value ? undefined : false) },
 }

@@ -26,6 +26,22 @@ const WriteOutput = Type.Object({
   ...Type.Partial(Type.Object(rows)).properties,
 })
 
+const typesOfRows = {
+  types: Type.Array(Type.Union([Type.String(), Type.Null()]), {
+    description: 'declared types; null for an expression',
+  }),
+  reals: Type.Array(Type.Integer(), { description: 'the whole numbers that are REALs, as row * columns + column' }),
+}
+
+/** One statement of a list, which may ask for types. */
+const StatementOutput = Type.Object({ ...WriteOutput.properties, ...Type.Partial(Type.Object(typesOfRows)).properties })
+
+const statementFields: typeof resultList = (results, format) =>
+  resultList(results, format).map((fields, at) => {
+    const result = results[at]
+    return result !== undefined && 'types' in result ? { types: result.types, reals: result.reals, ...fields } : fields
+  })
+
 const replayed = Type.Optional(
   Type.Literal(true, { description: 'an earlier request with this idempotency_key has applied the write' }),
 )
@@ -81,14 +97,7 @@ const pageOf = (fields: TProperties): TSchema =>
     }),
   })
 
-const typedRows = Type.Object({
-  ...rows,
-  count: Type.Integer(),
-  types: Type.Array(Type.Union([Type.String(), Type.Null()]), {
-    description: 'declared types; null for an expression',
-  }),
-  reals: Type.Array(Type.Integer(), { description: 'the whole numbers that are REALs, as row * columns + column' }),
-})
+const typedRows = Type.Object({ ...rows, count: Type.Integer(), ...typesOfRows })
 
 /** The endpoints that do not simply send the operation's result as JSON. Most return SQL values, which must be encoded in the requested format. */
 export const IRREGULAR: { readonly [O in OperationsWith<'http'>]?: EndpointInit<O> } = {
@@ -104,24 +113,28 @@ export const IRREGULAR: { readonly [O in OperationsWith<'http'>]?: EndpointInit<
   queryAll: { output: pageOf(Type.Partial(typedRows).properties), respond: pageFields },
   changes: { output: pageOf({}), respond: pageFields },
   batch: {
-    output: Type.Object({ results: Type.Array(Type.Union([WriteOutput, Type.Object({ error: StatementError })])) }),
-    respond: ({ results }, format) => ({ results: resultList(results, format) }),
+    output: Type.Object({ results: Type.Array(Type.Union([StatementOutput, Type.Object({ error: StatementError })])) }),
+    respond: ({ results }, format) => ({ results: statementFields(results, format) }),
   },
   transaction: {
-    output: Type.Object({ success: Type.Literal(true), results: Type.Array(WriteOutput), replayed }),
-    respond: ({ results, replayed }, format) => ({ success: true, results: resultList(results, format), replayed }),
+    output: Type.Object({ success: Type.Literal(true), results: Type.Array(StatementOutput), replayed }),
+    respond: ({ results, replayed }, format) => ({
+      success: true,
+      results: statementFields(results, format),
+      replayed,
+    }),
   },
   interact: {
     output: Type.Object({
       transaction: Type.Optional(
         Type.String({ description: 'for the next request; left out when the transaction has ended' }),
       ),
-      results: Type.Array(WriteOutput, { description: 'of the statements that succeeded' }),
+      results: Type.Array(StatementOutput, { description: 'of the statements that succeeded' }),
       failure: Type.Optional(StatementError),
     }),
     respond: ({ transaction, results, failure }, format) => ({
       transaction,
-      results: resultList(results, format),
+      results: statementFields(results, format),
       failure,
     }),
   },

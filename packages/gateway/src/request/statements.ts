@@ -16,6 +16,7 @@ export interface StatementInput {
   readonly sql: string
   readonly args?: unknown
   readonly assert?: boolean
+  readonly types?: boolean
 }
 
 /**
@@ -23,10 +24,11 @@ export interface StatementInput {
  * @param path of the statement in the request, or `''` if its fields are at the top level
  * @throws DbClusterError `INVALID_VALUE`, `INVALID_REQUEST` or `SQL_TOO_LARGE`
  */
-export const toStatement = ({ sql, args, assert }: StatementInput, path: string): WireStatement => ({
+export const toStatement = ({ sql, args, assert, types }: StatementInput, path: string): WireStatement => ({
   sql: checkSql(sql, path === '' ? 'sql' : `${path}.sql`),
   ...(args === undefined ? {} : { args: toArgs(args, path === '' ? 'args' : `${path}.args`) }),
   ...(assert === undefined ? {} : { assert }),
+  ...(types === true && { types }),
 })
 
 /**

@@ -105,6 +105,11 @@ export const describeShell = (of: () => TestCluster): void =>
         expect((await shell(['.read endless.sql'])).stderr).toContain('reads another one')
       })
 
+      test('the mode insert keeps the type of a whole REAL', async () => {
+        const { stdout } = await shell(['.mode insert t', 'SELECT 1.0, 1', 'BEGIN', 'SELECT 2, 2.0', 'COMMIT'])
+        expect(stdout).toBe('INSERT INTO "t" VALUES(1.0,1);\nINSERT INTO "t" VALUES(2,2.0);\n')
+      })
+
       test('a CSV file becomes a table', async () => {
         file('cities.csv', '\ufeffName,Note\r\n"Zürich, CH","two\nlines"\r\n007,\r\n')
         const { stdout } = await shell([
