@@ -76,7 +76,8 @@ const layerRules = ([name, { imports, types = [] }]) => {
   ]
 }
 
-const PORTABLE_BASE = '^packages/base/src/(portable|backoff|lru-map|mutex|network-clock|suggest|uuid|vector)[.]ts$'
+const PORTABLE_BASE =
+  '^packages/base/src/(portable|backoff|lru-map|mutex|network-clock|suggest|suspend-watch|uuid|vector)[.]ts$'
 
 /** Packages that run in browsers or in the simulation: nothing of Node.js in them. */
 const noNode = (name, from) =>

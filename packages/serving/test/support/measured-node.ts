@@ -82,6 +82,6 @@ const perform = async (command: Command): Promise<unknown> => {
 }
 
 // An error ends this process, and so fails the test.
-process.on('message', async (command: Command) => process.send?.(await perform(command)))
+process.on('message', (command: Command) => void perform(command).then((answer) => process.send?.(answer)))
 process.on('disconnect', () => process.exit())
 process.send?.(null)
