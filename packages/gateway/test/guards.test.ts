@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { createGateway, type GatewayInit, type GatewayServer, serveGateway } from '../src/index.js'
@@ -93,7 +94,9 @@ describe('a credential', () => {
     const deaf = await open()
     const body = JSON.stringify(QUERY)
     deaf.pause().write(head('dbc_deaf_1', body.length) + body)
-    await until(async () => (await ask('dbc_deaf_1')).status === 429)
+    // Its response has begun, so no later request can take the room.
+    await once(deaf, 'readable')
+    expect((await ask('dbc_deaf_1')).status).toBe(429)
     expect((await ask('dbc_other_1')).status).toBe(200)
     deaf.destroy()
     await until(async () => (await ask('dbc_deaf_1')).status === 200)
