@@ -114,7 +114,7 @@ export const describeErasure = (of: () => TestCluster, store: string): void =>
         await eventually('the token is refused', isRefused, { limitMs: 30_000 })
       })
 
-      test('a plain deletion names the keys that still open the name', async () => {
+      test('a plain deletion names the keys that open the name until it is reused', async () => {
         const { key, id } = await keyByName('acme')
         first.byName = key
         const exported = await cluster.ask(
@@ -138,7 +138,7 @@ export const describeErasure = (of: () => TestCluster, store: string): void =>
         await make('acme', 'SECOND-OWNER')
         second.key = (await keyFor('acme')).key
         second.byName = (await keyByName('acme')).key
-        expect(await read(first.byName, 'acme')).toEqual(['SECOND-OWNER'])
+        await expect(read(first.byName, 'acme')).rejects.toMatchObject({ code: 'UNAUTHENTICATED' })
       })
 
       test('the first owner is refused on every route', async () => {
