@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import { type DatabaseRecord, type OperationResults, splitInternalName } from '@dbcluster/protocol'
+import { type DatabaseRecord, type OperationResults, splitInternalName, toDbClusterError } from '@dbcluster/protocol'
 import type { QueryNetwork } from './components.js'
 import { forward } from './forwarding/forwarder.js'
 import type { RequestContext } from './forwarding/request-context.js'
@@ -9,7 +9,7 @@ import { hasLineage, nodeOf } from './placement.js'
 const CATCH_UP_MAX_MS = 1_000
 const POLL_MS = 20
 
-/** Waits briefly for the local follower to apply all writes acknowledged before this call. Returns false if it still lags, or is not a follower. */
+/** Waits briefly for the local follower to apply all writes acknowledged before this call. Returns false if it still lags, its leader answers late, or it is not a follower. */
 export const hasCaughtUp = async (
   { network, databases }: { readonly network: QueryNetwork; readonly databases: LocalDatabases },
   context: RequestContext,
@@ -20,12 +20,15 @@ export const hasCaughtUp = async (
   if (replica === undefined || leader === undefined || leader === network.peerId) return false
   const untilMs = performance.now() + CATCH_UP_MAX_MS
   const { database } = splitInternalName(record.name)
-  const { result } = await forward(network, leader, context, {
+  const answer = await forward(network, leader, context, {
     readOnly: true,
     operation: { op: 'locate', database },
     timeoutMs: CATCH_UP_MAX_MS,
+  }).catch((error: unknown) => {
+    context.deadline.check()
+    if (toDbClusterError(error).code !== 'TIMEOUT') throw error
   })
-  const { applied } = result as OperationResults['locate']
+  const applied = (answer?.result as OperationResults['locate'] | undefined)?.applied
   // Give up unless the leader's log index is from the same Raft cluster as ours. The database may have been replaced meanwhile.
   if (applied === undefined || !hasLineage(record, applied)) return false
   while (performance.now() < untilMs) {
