@@ -42,7 +42,7 @@ const demandSleep = (pass: ReconcileContext, run: number, mayRefuse: boolean): o
   if (record === undefined || !hasPart) return record ? notHere(name) : notFound(name)
   if (settingsOf(record).hibernationTimeoutMs === 0) return keptAwake(name)
   if (phase === 'asleep' && pass.haveOthersStopped) return {}
-  if ((replica.wish?.run ?? saved.run) > run) return notAsleep(name, 'a query woke it meanwhile')
+  if ((replica.wish?.run ?? saved.run) > run) return notAsleep(name, 'a query or a move woke it meanwhile')
   if (refusal !== undefined && mayRefuse) return notAsleep(name, refusal)
   if (phase === 'up') hurry(pass)
   // After a wake, other replicas may still be starting: the request waits for them.
