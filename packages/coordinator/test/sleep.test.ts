@@ -388,7 +388,7 @@ describe('sleep on request', () => {
     cluster.pass(3_000)
     expect(cluster.node('NodeB').answers.get('h')).toMatchObject({
       ok: false,
-      error: { code: 'CONFLICT', message: expect.stringContaining('a query woke it') },
+      error: { code: 'CONFLICT', message: expect.stringContaining('a query or a move woke it') },
     })
     expect(statuses()).toEqual(['active 2', 'active 2', 'active 2'])
   })
