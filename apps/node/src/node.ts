@@ -201,6 +201,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     },
     {
       explain: (principal, database, sql) => query.queryPlan(principal, database, sql),
+      schemaNames: (principal, database) => query.schemaNames(principal, database),
       flushServing: () => serving?.flushUsage?.(),
     },
   )

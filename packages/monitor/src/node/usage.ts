@@ -11,7 +11,7 @@ import type { MonitorPart, Watched } from './part.js'
 const SAMPLE_EVERY_MS = 20_000
 
 /** What usage needs of the parts of a node that are built after the monitor. */
-export interface UsageSources extends Pick<UsageComponents, 'explain'> {
+export interface UsageSources extends Pick<UsageComponents, 'explain' | 'schemaNames'> {
   /** Resolves when the serving processes have delivered their counts. */
   flushServing(): Promise<void> | undefined
 }
@@ -29,6 +29,7 @@ export const watchUsage = (
   watched: Watched,
   {
     explain,
+    schemaNames,
     flushServing,
     stuckReplicas,
     candidates,
@@ -54,6 +55,7 @@ export const watchUsage = (
       counter.flush()
     },
     explain,
+    schemaNames,
     stuckReplicas,
     candidates,
   }

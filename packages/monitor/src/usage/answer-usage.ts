@@ -5,11 +5,14 @@ import type { Answers } from '../answers.js'
 import type { UsageComponents } from './components.js'
 import { quantileMs, roundMs } from './histogram.js'
 import { QueryPlans, scansTable } from './query-plans.js'
+import { mayHaveQuotedValues, withoutQuotedValues } from './quoted-names.js'
 import { type NodeCounts, sumTotals, sumUsage } from './sum-usage.js'
 import { addStatement, byOwnTime, emptyStatement, ownMsOf, type StatementTally } from './tallies.js'
 
 /** Statements in one answer. */
 const TOP_STATEMENTS = 25
+/** The names of a schema are cached like a plan, under this text, which is no fingerprint. */
+const NAMES = '-- names'
 
 interface UsageReport extends NodeCounts {
   readonly sinceMs: number
@@ -20,7 +23,7 @@ const Request = Type.Object({ name: Type.String(), clusterId: Type.String() }, {
 
 /** The operation `usage`. From now on, this node also reports its counts of a database to other nodes. */
 export const answerUsage = (components: UsageComponents): Answers<'usage'>['usage'] => {
-  const { reports, ledger } = components
+  const { reports, ledger, schemaNames } = components
   const plans = new QueryPlans()
   const gather = reports.define({
     name: 'usage',
@@ -45,6 +48,11 @@ export const answerUsage = (components: UsageComponents): Answers<'usage'>['usag
     const nodes = [...gathered.reports.values()]
     const counts = sumUsage(nodes)
     const schema = { clusterId, definitions: sumTotals(nodes).definitions }
+    const tallies = nodes.flatMap(({ statements }) => statements)
+    const names =
+      schemaNames && hasPlans && tallies.some(({ fingerprint }) => mayHaveQuotedValues(fingerprint))
+        ? await plans.of(schema, NAMES, () => schemaNames(principal, database))
+        : null
     const describe = async (tally: StatementTally): Promise<StatementUsage> => {
       const { fingerprint, sample, count, errors, rows, totalMs, durations } = tally
       const plan =
@@ -59,7 +67,9 @@ export const answerUsage = (components: UsageComponents): Answers<'usage'>['usag
       database,
       ...counts,
       since: new Date(Math.max(...nodes.map(({ sinceMs }) => sinceMs))).toISOString(),
-      statements: await Promise.all(topStatements(nodes, sort).map(describe)),
+      statements: await Promise.all(
+        topStatements(tallies, new Set(names?.map((name) => name.toLowerCase())), sort).map(describe),
+      ),
       silent_nodes: gathered.silent,
     }
   }
@@ -79,11 +89,16 @@ const FIGURES: Readonly<Record<StatementSort, (tally: StatementTally) => number>
   errors: ({ errors }) => errors,
 }
 
-const topStatements = (nodes: readonly UsageReport[], sort: StatementSort): readonly StatementTally[] => {
+const topStatements = (
+  tallies: readonly StatementTally[],
+  names: ReadonlySet<string>,
+  sort: StatementSort,
+): readonly StatementTally[] => {
   const sums = new Map<string, StatementTally>()
-  for (const tally of nodes.flatMap(({ statements }) => statements)) {
-    const sum = sums.get(tally.fingerprint) ?? emptyStatement(tally.fingerprint)
-    sums.set(tally.fingerprint, sum)
+  for (const tally of tallies) {
+    const fingerprint = withoutQuotedValues(tally.fingerprint, names)
+    const sum = sums.get(fingerprint) ?? emptyStatement(fingerprint)
+    sums.set(fingerprint, sum)
     addStatement(sum, tally)
   }
   const figure = FIGURES[sort]

@@ -35,6 +35,8 @@ export interface UsageComponents extends DatabaseSource {
   flush(): Promise<void>
   /** The steps of SQLite's plan for a statement, by a peek. @param database the app's own name */
   explain(principal: Principal, database: string, sql: string): Promise<readonly string[]>
+  /** @internal The names of the tables and columns of a database, by a peek. Without them, fingerprints show fewer names. */
+  readonly schemaNames?: ((principal: Principal, database: string) => Promise<readonly string[]>) | undefined
   /** The time, in milliseconds since 1970. */
   nowMs(): number
 }

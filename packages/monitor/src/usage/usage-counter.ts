@@ -2,6 +2,7 @@ import type { Logger } from '@dbcluster/protocol'
 import type { StatementPlan } from '@dbcluster/sql'
 import { CUT, fingerprintOf, READ_MAX_CHARS } from './fingerprint.js'
 import { observe } from './histogram.js'
+import { withoutQuotedValues } from './quoted-names.js'
 import { SlowLog } from './slow-log.js'
 import { type CountedDatabase, emptyRequests, ownMsOf, type RequestTally, type UsageDelivery } from './tallies.js'
 import { tallyOf, UsageTable } from './usage-table.js'
@@ -173,7 +174,7 @@ export class UsageCounter {
     this.#slowLog.log(app, {
       database,
       ...(subject.startsWith('key:') ? { key_id: subject.slice('key:'.length) } : { subject }),
-      fingerprint: named === undefined ? 'BEGIN or COMMIT' : this.#shapeOf(named).fingerprint,
+      fingerprint: named === undefined ? 'BEGIN or COMMIT' : withoutQuotedValues(this.#shapeOf(named).fingerprint),
       duration_ms: Math.round(durationMs),
       code: code ?? 'ok',
       ...(statements.length > 1 && { statements: statements.length }),

@@ -49,6 +49,7 @@ const startNode = (peerId: string) => {
     reachable: () => up,
     flush: async () => counter.flush(),
     explain: async () => ['SCAN t'],
+    schemaNames: async () => ['t', 'Name'],
   }
   const [usage, databases, activity] = [
     answerUsage(components),
@@ -91,6 +92,19 @@ beforeEach(() => {
   nodes = new Map(PEERS.map((peerId) => [peerId, startNode(peerId)]))
   for (const name of ['app_one', 'app_two', 'other_one']) put(name, 'active')
   put('app_three', 'stopped')
+})
+
+test.each([
+  ['SELECT §, "name" FROM "t" WHERE § = "t"."name" OR instr("NAME", §) ORDER BY §'],
+  ['INSERT INTO "t" ("name") SELECT upper(§) AS "n" FROM "gone" "g" WHERE "g"."a" ORDER BY "n" RETURNING §'],
+])('usage shows a name in double quotes only if it is no string: %s', async (sql) => {
+  for (const value of ['"alice"', '"b""ob"']) {
+    const source = planStatement(sql.replaceAll('§', value))
+    const statements = [{ source, isRead: true, rowsReturned: 1, rowsChanged: 0, code: undefined }]
+    const account = { app: 'app', database: 'one', clusterId: 'app_one', subject: 's' }
+    at('b').counter.count(account, { statements, durationMs: 1, code: undefined })
+  }
+  expect((await usageOfOne()).statements).toMatchObject([{ fingerprint: sql.replaceAll('§', '?'), count: 2 }])
 })
 
 test('usage sums the requests of all nodes, and has each wake once', async () => {

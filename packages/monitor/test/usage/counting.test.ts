@@ -126,6 +126,16 @@ describe('a counter', () => {
     expect(Object.fromEntries(onRequests.mock.calls)).toEqual({ ok: 3, CANCELLED: 2, NO_LEADER: 1, TIMEOUT: 1 })
   })
 
+  test('logs no text in double quotes that may be a string', () => {
+    const { lines, counter } = start(1)
+    for (const sql of ['SELECT "secret", "t"."a" FROM "t"', `SELECT ${'a, '.repeat(329)}"secret secret"`])
+      counter.count(ACCOUNT, { statements: [read(sql)], durationMs: 2, code: undefined })
+    expect(lines).toMatchObject([
+      { fingerprint: 'SELECT ?, "t"."a" FROM "t"' },
+      { fingerprint: expect.stringMatching(/a, \? …$/) },
+    ])
+  })
+
   test('logs slow statements without values, and a flood of one app hides no other', () => {
     const { lines, count } = start(1_000)
     count('app', 999)

@@ -44,7 +44,7 @@ import { createLeaseService, type LeaseService } from './lease-service.js'
 import { logAnswer } from './log-answer.js'
 import { withPlainErrors } from './narrow-tokens.js'
 import { withDatabase } from './only-database.js'
-import { queryPlan } from './query-plan.js'
+import { queryPlan, schemaNames } from './query-plan.js'
 import { RequestCodec } from './request-codec.js'
 
 /** A message from a peer, and the signal that cancels it. */
@@ -141,6 +141,11 @@ export class QueryService {
   /** The steps of SQLite's plan for a statement, as {@link queryPlan} gets them. */
   queryPlan(principal: Principal, database: string, sql: string): Promise<readonly string[]> {
     return queryPlan(this.#node, principal, { database, sql })
+  }
+
+  /** @internal The names in a database's schema, as {@link schemaNames} gets them. */
+  schemaNames(principal: Principal, database: string): Promise<readonly string[]> {
+    return schemaNames(this.#node, principal, database)
   }
 
   /** Copies a database (by its internal name), as {@link copyWhole} does. */

@@ -169,7 +169,9 @@ describe('usage', () => {
       return Object.fromEntries(statements.map(({ fingerprint, full_scan }) => [fingerprint, full_scan]))
     }
     await execute(database, "UPDATE users SET name = 'x' WHERE name = 'secret'")
-    expect(await scans()).toMatchObject({ [BY_KEY]: false, [update]: true, 'SELEKT ?': null })
+    await execute(database, 'DELETE FROM users WHERE instr("name", "secret")')
+    const quoted = 'DELETE FROM users WHERE instr("name", ?)'
+    expect(await scans()).toMatchObject({ [BY_KEY]: false, [update]: true, [quoted]: true, 'SELEKT ?': null })
     await execute(database, 'CREATE INDEX by_name ON users (name)')
     expect(await scans()).toMatchObject({ [update]: false })
   })
