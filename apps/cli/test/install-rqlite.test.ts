@@ -14,6 +14,9 @@ let server: Server
 let origin: string
 let sha256: string
 let printed: string
+/** The digests of the release's files, and the path that lists them. */
+let published: (string | null)[]
+let listPath: string
 /** The contents of the programs that were checked. */
 let checked: string[]
 
@@ -30,6 +33,7 @@ beforeEach(async () => {
     response.setHeader('connection', 'close')
     if (url === '/release') response.writeHead(302, { location: '/archive' }).end()
     else if (url === '/archive') response.end(archive)
+    else if (url === '/published') response.end(JSON.stringify({ assets: published.map((digest) => ({ digest })) }))
     else if (url === '/page') response.end('<html>')
     else if (url === '/cut') response.writeHead(200, { 'content-length': 999 }).write('x', () => response.destroy())
     else response.writeHead(404).end()
@@ -37,6 +41,8 @@ beforeEach(async () => {
   await once(server, 'listening')
   origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   printed = ''
+  published = [null, `sha256:${checksumOf('arm64')}`, `sha256:${sha256}`]
+  listPath = '/published'
   checked = []
   jest.spyOn(process.stdout, 'write').mockImplementation((text) => {
     printed += String(text)
@@ -49,7 +55,7 @@ afterEach(async () => {
   rmSync(directory, { recursive: true })
 })
 
-/** `from` is required, so that no test requests the real release. */
+/** `from` and `releaseApi` are given, so that no test requests the real release. */
 const install = (options: Omit<InstallOptions, 'to'> & { readonly from: string }, doesPass = true): Promise<void> =>
   installRqlite(
     { to: 'bin/rqlited', ...options },
@@ -57,6 +63,7 @@ const install = (options: Omit<InstallOptions, 'to'> & { readonly from: string }
       directory,
       platform: 'linux',
       arch: 'x64',
+      releaseApi: origin + listPath,
       passes: async (rqlited) => {
         checked.push(readFileSync(rqlited, 'utf8'))
         return doesPass
@@ -86,19 +93,35 @@ test.each(['http://', 'http://user:s3cret@127.0.0.1:1/archive'])('--from %s is r
   })
 })
 
-test('without --sha256, the checksum that arrived is printed', async () => {
-  await install({ from: 'release.tar.gz' })
-  expect(printed).toContain(`SHA-256 of the archive: ${sha256}\nIt was compared with nothing.`)
+test('without --sha256, an archive needs a checksum that the release publishes', async () => {
+  await install({ from: `${origin}/archive` })
+  expect([printed, installed()]).toEqual([expect.stringContaining(`SHA-256 of the archive: ${sha256}\n`), ['rqlited']])
+})
+
+test.each([
+  ['lists others', '/published', /is not among/],
+  ['is missing', '/gone', /404/],
+  ['is no JSON', '/page', /cannot get the checksums/],
+])('if the list of checksums %s, only --sha256 installs the archive', async (_, path, message) => {
+  published.pop()
+  listPath = path
+  await expect(install({ from: 'release.tar.gz' })).rejects.toMatchObject({
+    code: 'FILE_INVALID',
+    message: expect.stringMatching(message),
+    hint: expect.stringContaining('--sha256'),
+  })
+  expect([checked, installed()]).toEqual([[], []])
+  await install({ from: 'release.tar.gz', sha256 })
+  expect(installed()).toEqual(['rqlited'])
 })
 
 test.each([
   ['another checksum', '/archive', checksumOf('other'), 'FILE_INVALID', /has the checksum/],
-  ['plain HTTP without a checksum', '/archive', undefined, 'FILE_INVALID', /plain HTTP/],
   ['no archive', '/page', checksumOf('<html>'), 'FILE_INVALID', /cannot unpack/],
   ['a download that ends early', '/cut', checksumOf('x'), 'RQLITED_NOT_FOUND', /cannot get/],
-  ['a missing release', '/gone', undefined, 'RQLITED_NOT_FOUND', /404/],
+  ['a missing release', '/gone', checksumOf(''), 'RQLITED_NOT_FOUND', /404/],
 ])('after %s, nothing has run and nothing is left', async (_, path, expected, code, message) => {
-  await expect(install({ from: origin + path, ...(expected && { sha256: expected }) })).rejects.toMatchObject({
+  await expect(install({ from: origin + path, sha256: expected })).rejects.toMatchObject({
     code,
     message: expect.stringMatching(message),
   })

@@ -9,14 +9,19 @@ export const addRqliteCommand = (program: Command, directory: string): void => {
     .description('manage the rqlited of this machine')
     .command('install')
     .description(`download the official rqlite ${RECOMMENDED_RQLITE} for Linux, check it, and install its rqlited`)
-    .option('--sha256 <digits>', 'refuse an archive with another checksum', checksumOption)
+    .option(
+      '--sha256 <digits>',
+      'the checksum that the archive must have (default: one that the release publishes)',
+      checksumOption,
+    )
     .option('--from <source>', 'the URL or file of an archive, instead of the release on github.com')
     .option('--to <file>', 'where the program goes', '/usr/local/bin/rqlited')
     .action(async (options: InstallOptions) => {
-      const [{ installRqlite }, { runDoctor }, { glibcVersion }] = await Promise.all([
+      const [{ installRqlite }, { runDoctor }, { glibcVersion }, { RELEASE_API }] = await Promise.all([
         import('../setup/install-rqlite.js'),
         import('./doctor/run.js'),
         import('./doctor/machine.js'),
+        import('../setup/published-checksums.js'),
       ])
       const passes = async (rqlited: string): Promise<boolean> => {
         await runDoctor({ rqlited, set: [] }, directory)
@@ -24,7 +29,7 @@ export const addRqliteCommand = (program: Command, directory: string): void => {
       }
       const { platform, arch } = process
       const isMusl = platform === 'linux' && glibcVersion() === undefined
-      await installRqlite(options, { directory, platform, arch, isMusl, passes })
+      await installRqlite(options, { directory, platform, arch, isMusl, releaseApi: RELEASE_API, passes })
     })
 }
 

@@ -40,7 +40,7 @@ export const download = async (source: URL | string, file: string, interrupted: 
     if (isDbClusterError(error)) throw error
     const { message } = ((error as Error).cause ?? error) as Error
     throw new DbClusterError('RQLITED_NOT_FOUND', `cannot get ${name}: ${message}`, {
-      hint: 'nothing was installed. Try again, or download the archive elsewhere and name its file with --from',
+      hint: 'nothing was installed. Try again, or download the archive elsewhere and pass --from and --sha256',
       cause: error,
     })
   } finally {

@@ -7,10 +7,11 @@ import { DbClusterError } from '@dbcluster/protocol'
 import { howToGetRqlite, RECOMMENDED_RQLITE } from '@dbcluster/rqlite'
 import { untilInterrupted } from '../terminal/until-interrupted.js'
 import { ARCHIVE_MAX_BYTES, download } from './download.js'
+import { requirePublished } from './published-checksums.js'
 
 /** The options of `dbcluster rqlite install`. */
 export interface InstallOptions {
-  /** In lower case. */
+  /** In lower case. @default one of those that the recommended release publishes */
   readonly sha256?: string
   readonly from?: string
   readonly to: string
@@ -25,6 +26,8 @@ export interface InstallMachine {
   readonly arch: string
   /** Whether its C library is musl, as on Alpine. @default false */
   readonly isMusl?: boolean
+  /** The URL that describes the recommended release, with the checksums of its files. */
+  readonly releaseApi: string
   /** Runs the checks of `dbcluster doctor` on a binary. */
   passes(rqlited: string): Promise<boolean>
 }
@@ -72,7 +75,9 @@ export const installRqlite = async (options: InstallOptions, machine: InstallMac
   try {
     const [archive, binary] = [join(folder, 'archive.tar.gz'), join(folder, 'rqlited')]
     const sha256 = await untilInterrupted((signal) => download(source, archive, signal))
-    compare(sha256, options.sha256, source)
+    process.stdout.write(`SHA-256 of the archive: ${sha256}\n`)
+    if (options.sha256 !== undefined) compare(sha256, options.sha256)
+    else await untilInterrupted((signal) => requirePublished(sha256, machine.releaseApi, signal))
     const program = await unpack(archive)
     if (existsSync(to)) return await requireSame(to, program)
     await writeFile(binary, program, { flush: true })
@@ -99,20 +104,11 @@ const sourceOf = (from: string, directory: string): URL | string => {
   })
 }
 
-const compare = (arrived: string, expected: string | undefined, source: URL | string): void => {
-  process.stdout.write(`SHA-256 of the archive: ${arrived}\n`)
+const compare = (arrived: string, expected: string): void => {
   if (arrived === expected) return
-  if (expected !== undefined)
-    throw new DbClusterError('FILE_INVALID', `the archive has the checksum ${arrived}, not ${expected}`, {
-      hint: 'nothing was installed. Check that the checksum is that of this archive; if it is, do not trust the source',
-    })
-  if (source instanceof URL && source.protocol === 'http:')
-    throw new DbClusterError('FILE_INVALID', 'an archive that came over plain HTTP needs a checksum', {
-      hint: 'nothing was installed. Add --sha256 with a checksum from a source that you trust',
-    })
-  process.stdout.write(
-    'It was compared with nothing. With --sha256, your other machines accept only the same archive.\n',
-  )
+  throw new DbClusterError('FILE_INVALID', `the archive has the checksum ${arrived}, not ${expected}`, {
+    hint: 'nothing was installed. Check that the checksum is that of this archive; if it is, do not trust the source',
+  })
 }
 
 /** `tar` writes to its output, so no name in the archive can lead to a file elsewhere. */

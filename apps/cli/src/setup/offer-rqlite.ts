@@ -25,7 +25,7 @@ export const offerRqlite = async (
   const [code] = await once(child, 'exit')
   if (code === 0) return
   throw new DbClusterError('RQLITED_NOT_FOUND', 'rqlite could not be installed, so nothing was set up', {
-    hint: 'run `dbcluster rqlite install` yourself, with --from if this machine cannot reach github.com. Then run the same command again',
+    hint: 'run `dbcluster rqlite install` yourself, with --from and --sha256 if this machine cannot reach github.com. Then run the same command again',
   })
 }
 
