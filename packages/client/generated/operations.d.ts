@@ -47,7 +47,7 @@ export interface Options {
     readonly prefix?: string | undefined
     /** The whole name, with `*` for any characters and `?` for one: `tenant-*`. At most 256 characters. */
     readonly pattern?: string | undefined
-    /** Names or patterns, of which one must match. Here a pattern leaves out the copies that restores have made under other names, which have the label `restored_from`, unless it matches no other database of their app. At most 32. */
+    /** Names or patterns, of which one must match. Here a pattern leaves out a copy that a restore has made under another name, if it also matches the original, which the label `restored_from` names, and the original still exists. At most 32. */
     readonly match?: ReadonlyArray<string> | undefined
     /** Names or patterns, of which none may match. At most 32. */
     readonly exclude?: ReadonlyArray<string> | undefined
@@ -70,7 +70,7 @@ export interface Options {
     readonly prefix?: string | undefined
     /** The whole name, with `*` for any characters and `?` for one: `tenant-*`. At most 256 characters. */
     readonly pattern?: string | undefined
-    /** Names or patterns, of which one must match. Here a pattern leaves out the copies that restores have made under other names, which have the label `restored_from`, unless it matches no other database of their app. At most 32. */
+    /** Names or patterns, of which one must match. Here a pattern leaves out a copy that a restore has made under another name, if it also matches the original, which the label `restored_from` names, and the original still exists. At most 32. */
     readonly match?: ReadonlyArray<string> | undefined
     /** Names or patterns, of which none may match. At most 32. */
     readonly exclude?: ReadonlyArray<string> | undefined
@@ -101,7 +101,7 @@ export interface Options {
     readonly prefix?: string | undefined
     /** The whole name, with `*` for any characters and `?` for one: `tenant-*`. At most 256 characters. */
     readonly pattern?: string | undefined
-    /** Names or patterns, of which one must match. Here a pattern leaves out the copies that restores have made under other names, which have the label `restored_from`, unless it matches no other database of their app. At most 32. */
+    /** Names or patterns, of which one must match. Here a pattern leaves out a copy that a restore has made under another name, if it also matches the original, which the label `restored_from` names, and the original still exists. At most 32. */
     readonly match?: ReadonlyArray<string> | undefined
     /** Names or patterns, of which none may match. At most 32. */
     readonly exclude?: ReadonlyArray<string> | undefined
@@ -139,7 +139,7 @@ export interface Options {
     readonly prefix?: string | undefined
     /** The whole name, with `*` for any characters and `?` for one: `tenant-*`. At most 256 characters. */
     readonly pattern?: string | undefined
-    /** Names or patterns, of which one must match. Here a pattern leaves out the copies that restores have made under other names, which have the label `restored_from`, unless it matches no other database of their app. At most 32. */
+    /** Names or patterns, of which one must match. Here a pattern leaves out a copy that a restore has made under another name, if it also matches the original, which the label `restored_from` names, and the original still exists. At most 32. */
     readonly match?: ReadonlyArray<string> | undefined
     /** Names or patterns, of which none may match. At most 32. */
     readonly exclude?: ReadonlyArray<string> | undefined
@@ -194,7 +194,7 @@ export interface Options {
     readonly prefix?: string | undefined
     /** The whole name, with `*` for any characters and `?` for one: `tenant-*`. At most 256 characters. */
     readonly pattern?: string | undefined
-    /** Names or patterns, of which one must match. Here a pattern leaves out the copies that restores have made under other names, which have the label `restored_from`, unless it matches no other database of their app. At most 32. */
+    /** Names or patterns, of which one must match. Here a pattern leaves out a copy that a restore has made under another name, if it also matches the original, which the label `restored_from` names, and the original still exists. At most 32. */
     readonly match?: ReadonlyArray<string> | undefined
     /** Names or patterns, of which none may match. At most 32. */
     readonly exclude?: ReadonlyArray<string> | undefined
@@ -222,7 +222,7 @@ export interface Options {
     readonly prefix?: string | undefined
     /** The whole name, with `*` for any characters and `?` for one: `tenant-*`. At most 256 characters. */
     readonly pattern?: string | undefined
-    /** Names or patterns, of which one must match. Here a pattern leaves out the copies that restores have made under other names, which have the label `restored_from`, unless it matches no other database of their app. At most 32. */
+    /** Names or patterns, of which one must match. Here a pattern leaves out a copy that a restore has made under another name, if it also matches the original, which the label `restored_from` names, and the original still exists. At most 32. */
     readonly match?: ReadonlyArray<string> | undefined
     /** Names or patterns, of which none may match. At most 32. */
     readonly exclude?: ReadonlyArray<string> | undefined
@@ -315,7 +315,7 @@ export interface Options {
     readonly prefix?: string | undefined
     /** The whole name, with `*` for any characters and `?` for one: `tenant-*`. At most 256 characters. */
     readonly pattern?: string | undefined
-    /** Names or patterns, of which one must match. Here a pattern leaves out the copies that restores have made under other names, which have the label `restored_from`, unless it matches no other database of their app. At most 32. */
+    /** Names or patterns, of which one must match. Here a pattern leaves out a copy that a restore has made under another name, if it also matches the original, which the label `restored_from` names, and the original still exists. At most 32. */
     readonly match?: ReadonlyArray<string> | undefined
     /** Names or patterns, of which none may match. At most 32. */
     readonly exclude?: ReadonlyArray<string> | undefined

@@ -17,6 +17,8 @@ import type { View } from './view.js'
 
 /** Records that a scan reads before it lets the event loop run: about a millisecond of work. */
 const SLICE = 1_000
+/** Copies of copies are followed for so many steps. */
+const CHAIN_MAX = 8
 
 /** Where a list comes from. */
 export interface DatabaseSource {
@@ -52,8 +54,8 @@ export class Selection {
   readonly #view: View
   readonly #request: ListRequest
   readonly #up: ReadonlySet<string>
-  /** Whether a pattern of `match` fits only restored copies in an app, by {@link keyOf}. It is decided at the first copy that fits. */
-  readonly #fitsOnlyCopies = new Map<string, boolean>()
+  /** The patterns of `match` that leave a restored copy out, by its full name. It has the copies of the slice that is being read. */
+  readonly #leftOutBy = new Map<string, readonly string[]>()
 
   /**
    * @param up peer ids of the nodes that are up, for the filter by status
@@ -78,14 +80,15 @@ export class Selection {
     if (name <= cursor || !this.#view.sees(name) || finalName(name) !== name) return false
     const forms = this.#formsOf(name)
     const isNamed =
-      forms.some((form) => this.#matches(form, record)) && !forms.some((form) => exclude.some((one) => fits(form, one)))
+      forms.some((form) => this.#matches(form, this.#leftOutBy.get(name))) &&
+      !forms.some((form) => exclude.some((one) => fits(form, one)))
     const wanted = Object.entries(labels)
     if (!isNamed || record === undefined) return isNamed && status === undefined && wanted.length === 0
     if (wanted.some(([key, value]) => settingsOf(record).labels[key] !== value)) return false
     return this.hasStatus(record)
   }
 
-  /** @internal Whether databases outside the selection decide on it: a pattern may fit only restored copies, and a label may name one. */
+  /** @internal Whether databases outside the selection decide on it: a restored copy depends on its original, and a label may name one. */
   get dependsOnOthers(): boolean {
     return this.#request.match !== undefined || this.#originals.length > 0
   }
@@ -113,7 +116,7 @@ export class Selection {
     let after = this.#request.cursor ?? ''
     for (let size = Math.min(limit, SLICE) + 1; ; size = SLICE) {
       const slice = this.#slice(source, this.#start, { after, limit: size })
-      for (const copy of slice.filter((record) => this.#mayLeaveOut(record))) await this.#decide(source, copy)
+      this.#findLeftOut(source, slice)
       for (const record of slice)
         if (this.includes(record.name, record) && !this.#isOfEarlier(source, record) && isWanted(record))
           found.push(record)
@@ -162,37 +165,42 @@ export class Selection {
     return this.#view.app === undefined ? [own, name] : [own]
   }
 
-  #mayLeaveOut(record: DatabaseRecord): boolean {
-    return this.#request.match !== undefined && this.#request.copies !== true && isCopy(record)
+  #findLeftOut(source: DatabaseSource, slice: readonly DatabaseRecord[]): void {
+    const { match = [], copies } = this.#request
+    const patterns = copies === true ? [] : match.filter(isPattern)
+    this.#leftOutBy.clear()
+    for (const copy of patterns.length === 0 ? [] : slice.filter(isCopy))
+      this.#leftOutBy.set(
+        copy.name,
+        patterns.filter((pattern) => this.#selectsOriginal(source, copy, pattern)),
+      )
   }
 
-  /** Searches the copy's app for another database that fits each of its patterns. Other filters and the cursor play no part. */
-  async #decide(source: DatabaseSource, copy: DatabaseRecord): Promise<void> {
-    for (const pattern of this.#request.match?.filter(isPattern) ?? []) {
-      const isMatch = (name: string): boolean => this.#formsOf(name).some((form) => fits(form, pattern))
-      const key = keyOf(copy, pattern)
-      if (this.#fitsOnlyCopies.has(key) || !isMatch(copy.name)) continue
-      const start = appPrefixOf(copy) + (this.#view.app === undefined ? '' : headOf(pattern))
-      const isOther = (one: DatabaseRecord): boolean =>
-        finalName(one.name) === one.name && isMatch(one.name) && !isCopy(one)
-      for (let after = ''; !this.#fitsOnlyCopies.has(key); await nextTurn()) {
-        const slice = this.#slice(source, start, { after, limit: SLICE })
-        const hasOther = slice.some(isOther)
-        if (hasOther || slice.length < SLICE) this.#fitsOnlyCopies.set(key, !hasOther)
-        after = slice.at(-1)?.name ?? after
-      }
+  /**
+   * Whether a pattern selects a database that the copy stems from. Otherwise the copy may be the customer's only database.
+   * Other filters and the cursor play no part.
+   */
+  #selectsOriginal(source: DatabaseSource, copy: DatabaseRecord, pattern: string): boolean {
+    const chain = [copy.name]
+    for (let last = copy; chain.length <= CHAIN_MAX; ) {
+      const label = settingsOf(last).labels[RESTORED_LABEL]
+      const name = appPrefixOf(copy) + label
+      // A copy was restored over its original, so the labels do not show which one is in use.
+      if (label !== undefined && chain.includes(name)) return false
+      const isMatch =
+        label !== undefined && this.#view.sees(name) && this.#formsOf(name).some((form) => fits(form, pattern))
+      const [original] = isMatch ? recordOf(source, name) : []
+      if (original === undefined || stemsFromEarlier(last, original)) break
+      chain.push(name)
+      last = original
     }
+    return chain.length > 1
   }
 
-  #matches(name: string, record: DatabaseRecord | undefined): boolean {
+  #matches(name: string, leftOutBy: readonly string[] = []): boolean {
     const { prefix = '', pattern = '*', search = '', match } = this.#request
     if (!name.startsWith(prefix) || !name.includes(search.toLowerCase()) || !fits(name, pattern)) return false
-    const isLeftOut = (one: string): boolean =>
-      record !== undefined &&
-      isPattern(one) &&
-      this.#mayLeaveOut(record) &&
-      !this.#fitsOnlyCopies.get(keyOf(record, one))
-    return match?.some((one) => fits(name, one) && !isLeftOut(one)) ?? true
+    return match?.some((one) => fits(name, one) && !leftOutBy.includes(one)) ?? true
   }
 }
 
@@ -201,7 +209,6 @@ const isCopy = (record: DatabaseRecord): boolean =>
   record.settings?.entries.some(({ key }) => key.endsWith(RESTORED_LABEL)) === true &&
   settingsOf(record).labels[RESTORED_LABEL] !== undefined
 const appPrefixOf = ({ name }: DatabaseRecord): string => name.slice(0, name.indexOf('_') + 1)
-const keyOf = (record: DatabaseRecord, pattern: string): string => appPrefixOf(record) + pattern
 const headOf = (pattern: string): string => pattern.split(/[*?]/, 1)[0] ?? ''
 
 /** The field `labels` of a database in a list, if it has any. */

@@ -163,12 +163,21 @@ test.each<[ListRequest, string]>([
   expect((await read(sourceOf([recordOf('app_t1'), copy]), request)).names.join(' ')).toBe(names)
 })
 
-test('whether a pattern matches only copies is decided for each app', async () => {
-  const copies = ['app_t1', 'other_t1'].map((name) => labelled(recordOf(name), { 'labels.restored_from': 'shop' }))
-  const source = sourceOf([...copies, recordOf('other_t2')])
-  const names = async (match: string) => (await read(source, { match: [match] }, { principal: OPERATOR })).names
-  expect(await names('t*')).toEqual(['app_t1', 'other_t2'])
-  expect(await names('other_t*')).toEqual(['other_t2'])
+test.each<[string, Record<string, string>, string]>([
+  ['whose original was deleted', { t1: 't0' }, 't1 t2'],
+  ['whose original does not fit the pattern', { t1: 'shop' }, 't1 t2'],
+  ['but not its own copies', { t1: 't0', t3: 't1', t4: 't3' }, 't1 t2'],
+  ['that was restored over its original', { t1: 't3', t3: 't1' }, 't1 t2 t3'],
+])('a pattern selects a restored copy %s', async (_, originals, names) => {
+  const copies = Object.entries(originals).map(([name, original]) =>
+    labelled(recordOf(`app_${name}`), { 'labels.restored_from': original }),
+  )
+  const source = sourceOf([...copies, ...['app_shop', 'app_t2', 'other_t0'].map((name) => recordOf(name))])
+  for (const [principal, match] of [
+    [APP, 't*'],
+    [OPERATOR, 'app_t*'],
+  ] as const)
+    expect((await read(source, { match: [match] }, { principal })).names.join(' ').replaceAll('app_', '')).toBe(names)
 })
 
 test('an operator excludes by the full name or by the name in the app', async () => {

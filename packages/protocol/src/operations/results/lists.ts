@@ -20,8 +20,8 @@ export interface ListFilters {
   /** The whole name, with `*` for any characters and `?` for one: `tenant-*`. */
   readonly pattern?: Filter
   /**
-   * Names or patterns, of which one must match. Here a pattern leaves out the copies that restores have made under other names, which
-   * have the label `restored_from`, unless it matches no other database of their app.
+   * Names or patterns, of which one must match. Here a pattern leaves out a copy that a restore has made under another name, if it
+   * also matches the original, which the label `restored_from` names, and the original still exists.
    */
   readonly match?: Patterns
   /** Names or patterns, of which none may match. */
