@@ -197,7 +197,7 @@ describe('a file that drops a table', () => {
   })
 })
 
-describe('a file that rebuilds a table with a trigger', () => {
+describe('a file that rebuilds a table with a trigger or an index', () => {
   const TRIGGER = 'CREATE TRIGGER "Logs" AFTER INSERT ON Items BEGIN INSERT INTO log VALUES (new.a); END'
   const FIRST = `CREATE TABLE log (a); ${TRIGGER}`
   const REBUILD =
@@ -213,6 +213,11 @@ describe('a file that rebuilds a table with a trigger', () => {
     ['as Drizzle and Prisma do', FIRST, `PRAGMA foreign_keys=OFF; ${REBUILD}`],
     ['by renaming it first', FIRST, 'ALTER TABLE items RENAME TO o; CREATE TABLE items (a);\nDROP TABLE o'],
     ['from a copy', FIRST, 'CREATE TABLE o AS SELECT * FROM items;\nDROP TABLE main.items; CREATE TABLE items (a)'],
+    [
+      'while the old table has the name of the trigger',
+      FIRST,
+      `ALTER TABLE items RENAME TO o; CREATE TABLE items (a); ${TRIGGER.replace('"', 'IF NOT EXISTS "')};\nDROP TABLE o`,
+    ],
     ['after it has made the trigger', FIRST, `DROP TRIGGER logs; ${TRIGGER}; ${REBUILD}`],
     [
       'which is a view',
@@ -280,6 +285,46 @@ describe('a file that rebuilds a table with a trigger', () => {
     await expect(apply(FIRST, REBUILD, TRIGGER)).rejects.toMatchObject({ code: 'CONFLICT' })
     await given('DELETE FROM items')
     expect(await apply(FIRST, REBUILD, TRIGGER)).toMatchObject({ applied: ['2', '3'] })
+  })
+
+  const UNIQUE = 'CREATE UNIQUE INDEX one ON items (a)'
+  const indexes = () => column("SELECT name FROM sqlite_schema WHERE type = 'index' AND tbl_name = 'items'")
+
+  test.each([
+    ['no file has it', 'CREATE INDEX one ON items (a)', [OTHER, REBUILD]],
+    ['it is unique', '', [UNIQUE, REBUILD]],
+    ['it is partial', '', ['CREATE UNIQUE INDEX "one" ON "items"("a") WHERE "a" > 0', REBUILD]],
+    ['it has an expression', 'CREATE UNIQUE INDEX one ON items (lower(a))', [OTHER, REBUILD]],
+    ['its column gets another name', UNIQUE, [OTHER, REBUILD.replace('n (a)', 'n (b)')]],
+    ['its successor is not unique', UNIQUE, [OTHER, `${REBUILD}; CREATE INDEX two ON items (a)`]],
+    ['the rebuild has several files', '', [UNIQUE, BEGUN, FINISHED]],
+    [
+      'the old table still has its name',
+      UNIQUE,
+      [OTHER, `${SET_ASIDE}; ${UNIQUE.replace('one', 'IF NOT EXISTS one')};\nDROP TABLE o`],
+    ],
+  ])('is refused for an index that was made by hand: %s', async (_, byHand, files) => {
+    if (byHand !== '') await given(byHand)
+    await expect(apply(...files)).rejects.toMatchObject({
+      code: 'CONFLICT',
+      hint: expect.stringContaining('DROP INDEX'),
+      details: { migration: '2', line: 2, table: 'items', indexes: ['one'] },
+    })
+    expect(await indexes()).toEqual(['one'])
+  })
+
+  test.each([
+    ['it creates the index again', [UNIQUE, `${REBUILD}; ${UNIQUE}`], ['one']],
+    ['a later file creates the index again', [UNIQUE, REBUILD, UNIQUE], ['one']],
+    ['it renames the index', [UNIQUE, `${REBUILD}; ${UNIQUE.replace('one', 'two')}`], ['two']],
+    ['it drops the index', [UNIQUE, `DROP INDEX IF EXISTS one; ${REBUILD}`], []],
+    ['it drops the column', ['ALTER TABLE items ADD b; CREATE UNIQUE INDEX one ON items (a, b DESC)', REBUILD], []],
+    ['Prisma gives up its own index', ['CREATE UNIQUE INDEX "items_a_key" ON "items"("a")', REBUILD], []],
+    ['Drizzle gives up its own index', ['CREATE UNIQUE INDEX `one` ON `items` (`a`)', REBUILD], []],
+    ['the files give up their index that is no constraint', ['CREATE INDEX one ON items (a)', REBUILD], []],
+  ])('runs if %s', async (_, files, left) => {
+    await apply(...files)
+    expect(await indexes()).toEqual(left)
   })
 })
 

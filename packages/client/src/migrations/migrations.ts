@@ -12,7 +12,7 @@ import { inspectAll, type StatusOfOne } from './inspect-all.js'
 import { explainFailure, record, run } from './ledger.js'
 import { type MigrationsInput, nameOf, sourcesOf } from './migration-sources.js'
 import { type CheckedMigration, type PreparedMigration, prepareMigration } from './prepare-migration.js'
-import { checkTriggers } from './triggers.js'
+import { checkRebuilds } from './rebuilds.js'
 
 /** Settings of {@link Migrations.apply}. `timeoutMs` is the time for each migration. */
 export interface MigrateOptions extends MigrationRules, CallOptions {
@@ -67,7 +67,7 @@ export interface Migrations {
   /**
    * Applies those that a database lacks, each once and in a transaction of its own. If it lacks none, that takes one read, which does
    * not wake it. After any error, the call may be repeated.
-   * @throws DbClusterError `CONFLICT` for a migration that is changed, missing or out of order, that the database may already have, or that would lose a trigger; or the error of a statement, with
+   * @throws DbClusterError `CONFLICT` for a migration that is changed, missing or out of order, that the database may already have, or that would lose a trigger or an index; or the error of a statement, with
    * `migration`, `file` and `line` in its `details`. The migrations before that one stay applied. `OUTCOME_UNKNOWN` if any attempt at it had that outcome
    */
   apply(db: Database, options?: MigrateOptions): Promise<MigrateResult>
@@ -123,7 +123,7 @@ const apply = async (
       const sent = { ledger, ...call }
       const keys = () =>
         peeking(options, async (read) => {
-          await checkTriggers(db, { list, at: list.indexOf(next) }, read)
+          await checkRebuilds(db, { list, at: list.indexOf(next) }, read)
           return keepsForeignKeys(db, next, read)
         })
       const result: Awaited<ReturnType<typeof run>> = await (toRecord.length > 0

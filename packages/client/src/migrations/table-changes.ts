@@ -15,15 +15,40 @@ export type TableChange = { readonly table: string; readonly line: number } & (
   | { readonly kind: 'define'; readonly references: readonly Reference[] }
 )
 
-/** What a statement does to the tables, views and triggers that exist. `table` may name a view. */
-export type Definition =
-  | { readonly kind: 'define' | 'drop'; readonly table: string; readonly line: number }
-  | Extract<TableChange, { readonly kind: 'rename' }>
-  | { readonly kind: 'createTrigger'; readonly name: string; readonly table: string }
-  | { readonly kind: 'dropTrigger'; readonly name: string }
+/** What a `CREATE INDEX` says. */
+export interface IndexKey {
+  readonly isUnique: boolean
+  /** Null for an expression. */
+  readonly columns: readonly (string | null)[]
+  readonly isPartial: boolean
+  /** Whether it has the form in which Drizzle or Prisma write their own indexes. */
+  readonly isGenerated: boolean
+}
 
-/** The words before the name of a view or trigger. */
-const OTHER_HEAD = /^(?:create|drop) (?:view|trigger)(?: if(?: not)? exists)?(?= )/
+/**
+ * What a statement does to the tables and views that exist, and to their parts. A part is a trigger or an index, and is named as
+ * `trigger NAME` or `index NAME`. `table` may name a view. `words` has all that may name a column which the table has or gets values from.
+ */
+export type Definition =
+  | { readonly kind: 'drop'; readonly table: string; readonly line: number }
+  | {
+      readonly kind: 'define' | 'copy'
+      readonly table: string
+      readonly line: number
+      readonly words: ReadonlySet<string>
+    }
+  | Extract<TableChange, { readonly kind: 'rename' }>
+  | {
+      readonly kind: 'createPart'
+      readonly part: string
+      readonly table: string
+      readonly ifMissing: boolean
+      readonly key?: IndexKey
+    }
+  | { readonly kind: 'dropPart'; readonly part: string }
+
+/** The words before the name of a view, trigger or index. */
+const OTHER_HEAD = /^(?:create|drop) (?:view|trigger|(?:unique )?index)(?: if(?: not)? exists)?(?= )/
 /** The words before the name of the table. */
 const HEAD =
   /^(?:drop table(?: if exists)?|create table(?: if not exists)?|alter table|delete from|(?:insert(?: or \w+)?|replace) into|update(?: or \w+)?)(?= )/
@@ -50,22 +75,48 @@ export const changeOf = ({ tokens: all, line }: FileStatement): TableChange | un
   return { kind: 'define', references: referencesIn(table, rest), table, line }
 }
 
-/** Undefined for a statement that creates, renames and drops none of them. */
+/** Undefined for a statement that creates, renames, drops and copies none of them. */
 export const definitionOf = (statement: FileStatement): Definition | undefined => {
   const { tokens, line } = statement
-  const head = OTHER_HEAD.exec(folded(tokens.slice(0, 6).join(' ')))?.[0].split(' ')
+  const head = OTHER_HEAD.exec(folded(tokens.slice(0, 7).join(' ')))?.[0].split(' ')
   if (head === undefined) {
     const change = changeOf(statement)
     if (change?.kind === 'rename') return change
-    return change?.kind === 'define' || change?.kind === 'drop'
-      ? { kind: change.kind, table: change.table, line }
-      : undefined
+    if (change?.kind === 'drop') return { kind: 'drop', table: change.table, line }
+    const isCopy = change?.kind === 'insert' && tokens.some((token) => /^select$/i.test(token))
+    if (change === undefined || (change.kind !== 'define' && !isCopy)) return undefined
+    return { kind: isCopy ? 'copy' : 'define', table: change.table, line, words: new Set(tokens.map(nameIn)) }
   }
   const nameAt = (at: number): string => nameIn(tokens[tokens[at + 1] === '.' ? at + 2 : at])
   const [name, isDrop] = [nameAt(head.length), head[0] === 'drop']
-  if (head[1] === 'view') return { kind: isDrop ? 'drop' : 'define', table: name, line }
-  if (isDrop) return { kind: 'dropTrigger', name }
-  return { kind: 'createTrigger', name, table: nameAt(tokens.findIndex((token) => /^on$/i.test(token)) + 1) }
+  if (head[1] === 'view')
+    return isDrop ? { kind: 'drop', table: name, line } : { kind: 'define', table: name, line, words: new Set() }
+  const isIndex = head.includes('index')
+  const part = `${isIndex ? 'index' : 'trigger'} ${name}`
+  if (isDrop) return { kind: 'dropPart', part }
+  const on = tokens.findIndex((token) => /^on$/i.test(token))
+  const key = isIndex && { key: keyOf(tokens.slice(on - 1), head.includes('unique')) }
+  return { kind: 'createPart', part, table: nameAt(on + 1), ifMissing: head.includes('if'), ...key }
+}
+
+/** @param tokens `NAME ON TABLE ( …` */
+const keyOf = ([name = '', , table = '', , ...rest]: readonly string[], isUnique: boolean): IndexKey => {
+  const terms: string[][] = [[]]
+  let [at, depth] = [0, 1]
+  for (; at < rest.length; at++) {
+    const token = rest[at] ?? ''
+    depth += Number(token === '(') - Number(token === ')')
+    if (depth === 0) break
+    if (token === ',' && depth === 1) terms.push([])
+    else terms.at(-1)?.push(token)
+  }
+  const isPartial = at < rest.length - 1
+  const columns = terms.map(([first, next = 'asc']) => (/^(?:asc|desc|collate)$/i.test(next) ? nameIn(first) : null))
+  const allIn = (quote: string): boolean => [name, table].every((token) => token.startsWith(quote))
+  // Prisma has no partial indexes, and none with expressions or collations.
+  const isPlain = !isPartial && terms.flat().every((token) => /^(?:"|asc$|desc$)/i.test(token))
+  const isGenerated = allIn('`') || (allIn('"') && isPlain && /_(?:key|unique)"$/.test(name))
+  return { isUnique, columns, isPartial, isGenerated }
 }
 
 const withoutWith = (tokens: readonly string[]): readonly string[] => {
