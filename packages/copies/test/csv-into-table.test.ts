@@ -90,6 +90,8 @@ test.each<[string, string, unknown]>([
   ['REAL', '1234,50', 1234.5],
   ['DECIMAL(9,2)', '1 234,5', 1234.5],
   ['REAL', '5.', 5],
+  ['REAL', '0.10000000000000000555', 0.1],
+  ['REAL', '9.0e+999', Number.POSITIVE_INFINITY],
   ['INTEGER', 'true', 'true'],
   ['NUMERIC', '2024-03-15', '2024-03-15'],
   ['TEXT', '1234,50', '1234,50'],
@@ -105,6 +107,11 @@ test.each([
   ['REAL', '1,234', 'has no certain decimal mark'],
   ['REAL', '9007199254740993', 'has more digits than REAL keeps'],
   ['NUMERIC', '12345678901234567890', 'has more digits than NUMERIC keeps'],
+  ['DECIMAL(20,2)', '1234567890123456.78', 'has more digits than DECIMAL(20,2) keeps'],
+  ['REAL', '4711.00000000000000001', 'has more digits than REAL keeps'],
+  ['INTEGER', '9007199254740993.0', 'has more digits than INTEGER keeps'],
+  ['UUID', '1234e567', 'has more digits than UUID keeps'],
+  ['REAL', '1e-400', 'has more digits than REAL keeps'],
   ['TEXT key', '', 'is no key'],
 ])('a column of the type %j refuses %j', (type, field, cause) => {
   expect(() => read(`a;b\nx;5\ny;${field}\n`, `a TEXT, b ${type}`)).toThrow(

@@ -1,4 +1,4 @@
-import { type DecimalMark, fitsInteger, isCode, MARKS, readNumber } from './numbers.js'
+import { type DecimalMark, fitsInteger, isCode, losesDigits, MARKS, readNumber } from './numbers.js'
 import { Spellings } from './spellings.js'
 
 /** A value that a message can point to. */
@@ -69,9 +69,9 @@ export class ColumnSurvey {
     shortened?: Sample
     /** TRUE or FALSE. */
     truth?: Sample
-    /** An integer that a REAL would round. */
+    /** A number that a REAL would round. */
     beyondReal?: Sample
-    /** An integer with more than 64 bits. */
+    /** An integer with more than 64 bits, or another number that a REAL would round. */
     beyondInteger?: Sample
     invisible?: Sample
   } = {}
@@ -142,7 +142,13 @@ export class ColumnSurvey {
     first.code ??= sample
     if (/^0\d/.test(text)) first.leadingZero ??= sample
     else if (/^\+|^\d+e/i.test(text)) first.respelled ??= sample
-    if (!number.isWhole) return true
+    if (!number.isWhole) {
+      if (losesDigits(number.plain)) {
+        first.beyondReal ??= sample
+        first.beyondInteger ??= sample
+      }
+      return true
+    }
     if (!Number.isSafeInteger(Number(number.plain))) first.beyondReal ??= sample
     if (!fitsInteger(number.plain)) first.beyondInteger ??= sample
     return true

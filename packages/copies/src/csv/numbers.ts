@@ -56,14 +56,21 @@ export const isCode = (text: string, { plain, isWhole }: WrittenNumber): boolean
 
 /** A REAL keeps each number with so many digits. */
 export const SAFE_DIGITS = 15
+/** The most digits that `toPrecision` gives. */
+const PRECISION_MAX = 100
+/** As SQLite writes it. */
+const INFINITY = /^-?9\.0e\+999$/
 
 /** The digits of a number, without the zeros around them. */
 export const digitsOf = (plain: string): string => plain.replace(/e.*|^[-0.]+|\./gi, '').replace(/0+$/, '')
 
 /** Whether a REAL gives other digits back. A program that writes a REAL uses its shortest form, or rounds it. */
-const losesDigits = (plain: string): boolean => {
-  const digits = plain.length > SAFE_DIGITS ? digitsOf(plain) : ''
-  if (digits.length <= SAFE_DIGITS) return false
+export const losesDigits = (plain: string): boolean => {
   const real = Number(plain)
-  return digits !== digitsOf(String(real)) && digits !== digitsOf(real.toPrecision(digits.length))
+  if (!Number.isFinite(real)) return !INFINITY.test(plain)
+  const digits = plain.length > SAFE_DIGITS || real === 0 ? digitsOf(plain) : ''
+  if (digits.length <= SAFE_DIGITS) return real === 0 && digits !== ''
+  return (
+    digits !== digitsOf(String(real)) && digits !== digitsOf(real.toPrecision(Math.min(digits.length, PRECISION_MAX)))
+  )
 }
