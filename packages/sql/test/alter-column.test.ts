@@ -1,6 +1,7 @@
+import { DbClusterError } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
-import { alterColumn, knownSchemaOf, planStatement, type SchemaRow } from '../src/index.js'
+import { alterColumn, explainAlteration, knownSchemaOf, planStatement, type SchemaRow } from '../src/index.js'
 import { dialectOf } from './dialect/reader.js'
 
 const TABLES = [
@@ -65,4 +66,28 @@ test.each(TABLES)('each change of the column in %s leaves a sound database, or i
     database.close()
   }
   expect(altered).toBeGreaterThan(0)
+})
+
+test.each([
+  ['c', 'c REFERENCES p', 'ON', 'SQLITE_CONSTRAINT_FOREIGNKEY'],
+  ['c REFERENCES t (id)', 'c REFERENCES p (id)', 'ON', 'SQLITE_CONSTRAINT_FOREIGNKEY'],
+  ['c', 'c REFERENCES missing', 'ON', 'SQLITE_CONSTRAINT_FOREIGNKEY'],
+  ['c', 'c REFERENCES t', 'ON', undefined],
+  ['c', 'c REFERENCES p', 'OFF', undefined],
+  ['c REFERENCES p', 'c REFERENCES "P" ON DELETE CASCADE', 'ON', undefined],
+])('from %s to %s with foreign keys %s, a row without a parent gives %s', (old, next, keys, code) => {
+  const database = new DatabaseSync(':memory:', { defensive: false, enableForeignKeyConstraints: false })
+  database.exec(`CREATE TABLE p (id INTEGER PRIMARY KEY); CREATE TABLE t (id INTEGER PRIMARY KEY, ${old}, d REFERENCES p);
+    INSERT INTO t VALUES (1, 1, 7), (2, NULL, 7); PRAGMA foreign_keys = ${keys}`)
+  const schema = knownSchemaOf(database.prepare(DEFINED).all() as SchemaRow[])
+  const { plan, after } = alterColumn(planStatement(`ALTER TABLE t ALTER COLUMN c TO ${next}`), { schema, dialect })
+  const codeOf = (): string | undefined => {
+    try {
+      return void database.exec(['BEGIN', plan.sql, ...after].join(';'))
+    } catch (error) {
+      return explainAlteration(new DbClusterError('SQL_ERROR', String(error)))?.code ?? String(error)
+    }
+  }
+  expect(codeOf()).toBe(code)
+  database.close()
 })

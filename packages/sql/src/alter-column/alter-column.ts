@@ -6,7 +6,7 @@ import type { Dialect } from '../dialect/dialect.js'
 import { asciiLower, quoteIdentifier, quoteString, sameName } from '../identifier.js'
 import { type PlanLimits, planStatement, type StatementPlan } from '../plan.js'
 import { refusal } from '../refusals.js'
-import { childrenOf, operandsOf } from '../syntax/node.js'
+import { childrenOf, descendants, operandsOf } from '../syntax/node.js'
 import { parse } from '../syntax/parse.js'
 import { asStored } from '../syntax/stored-text.js'
 import { alterationOf, columnsOf } from '../syntax/table-definition.js'
@@ -103,6 +103,7 @@ const statementsFor = (plan: StatementPlan, context: AlterColumnContext): Omit<A
     ...(rewrites ? [reindex, ...(fillsDefault ? [nulls] : []), storing(conversion?.value ?? column)] : []),
     ...(converts && columnsOf(next.tree).some(({ generated }) => generated) ? [reindex] : []),
     ...checkRows(next, table),
+    ...checkParents(old, next),
     ...renewed.map(({ sql }) => sql),
     ...paused.map(({ sql }) => checked(sql, 'CREATE TRIGGER', limits).sql),
   ]
@@ -162,6 +163,25 @@ const checkRows = ({ tree, node }: TableColumn, table: string): readonly string[
       const text = tree.slice({ from: condition.from - 1, end: condition.end + 1 })
       return refuseIf(hasRow(table, `NOT${text}`), ['check', originalDefinition(text).slice(1, -1).trim()])
     })
+
+/** With foreign keys on, fails if a row has no parent under a new REFERENCES of the column. */
+const checkParents = (old: TableColumn, next: TableColumn): readonly string[] => {
+  const known = parentsOf(old)
+  if (parentsOf(next).every((parent) => known.includes(parent))) return []
+  const name = old.tree.writtenName(old.tree.root)
+  const [table, column] = [quoteString(name), quoteIdentifier(old.name)]
+  const own = `SELECT id FROM temp.pragma_foreign_key_list(${table})GROUP BY id HAVING count(*)=1 AND "from"=${quoteString(old.name)}COLLATE NOCASE`
+  const orphans = hasRow(`temp.pragma_foreign_key_check(${table})`, `fkid IN(${own})`)
+  // That check fails while the parent lacks its unique index, which a migration may add later. A column without values needs none.
+  const needsCheck = `${hasRow('temp.pragma_foreign_keys', 'foreign_keys')}AND ${hasRow(quoteIdentifier(name), `${column} NOT NULL`)}`
+  return [refuseIf(`CASE WHEN ${needsCheck}THEN ${orphans}END`, ['orphans', `${name}.${old.name}`])]
+}
+
+/** The table and the column of each REFERENCES. */
+const parentsOf = ({ tree, node }: TableColumn): readonly string[] =>
+  childrenOf(node, 'references').map((clause) =>
+    JSON.stringify(descendants(clause).flatMap((part) => (part.kind === 'name' ? tree.nameOf(part) : []))),
+  )
 
 /** Fails if the conversion could run an ON UPDATE action, which would change the rows of children. */
 const checkChildren = (old: TableColumn, next: TableColumn): string => {

@@ -51,6 +51,11 @@ const REASONS = {
     (condition) => `CHECK constraint failed: ${condition}`,
     'existing rows break the new constraint: update or delete them first',
   ],
+  orphans: [
+    'SQLITE_CONSTRAINT_FOREIGNKEY',
+    (name) => `FOREIGN KEY constraint failed: ${name}`,
+    'existing rows have no parent under the new REFERENCES: insert the parents, or update or delete these rows first',
+  ],
   digits: [
     'SQL_FORBIDDEN',
     (value) => `the new type would lose digits of ${value}`,
