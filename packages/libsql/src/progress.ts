@@ -118,7 +118,7 @@ export class Progress {
       if (runs && !doesNothing) {
         if (!autocommit && commits(savepoints, step)) return { steps, statements, commits: true }
         // Savepoints are for transactions that stay open.
-        if ('name' in step && !this.autocommit) statements.push(step.statement)
+        if ('name' in step && !this.autocommit) request.control(step)
         else if (step.kind !== 'statement' || !request.add(step)) break
         savepoints = savepointsAfter(savepoints, step)
       }
@@ -144,6 +144,12 @@ class Request {
     this.#isWhole = isWhole
     this.#session = session
     this.#autocommit = autocommit
+  }
+
+  /** Adds a savepoint command. A node cannot report on the writes that it undoes. */
+  control({ kind, statement }: Extract<Step, { readonly name: string }>): void {
+    this.statements.push(statement)
+    if (kind === 'rollbackTo') this.#certain.clear()
   }
 
   /** @returns false if the statement must wait for the results of the others */

@@ -112,3 +112,23 @@ test('an open transaction does not ask a node for last_insert_rowid() behind an 
   expect((await runSteps(new Connection(sqlite), steps)).at(-1)).toMatchObject({ rows: [[8]] })
   expect(sqlite.requests.slice(-2)).toEqual(['interact 1', 'interact 1'])
 })
+
+test('a stream answers changes() behind ROLLBACK TO itself, because a node refuses it', async () => {
+  const sqlite = new SqliteExecutor()
+  const connection = new Connection(sqlite)
+  const run = (...sqls: string[]) =>
+    runSteps(
+      connection,
+      sqls.map((sql) => stepOf(planner, sql, {})),
+    )
+  await run('CREATE TABLE t (a)', 'BEGIN', FIRST)
+  const outcomes = await run(
+    'SAVEPOINT a',
+    'INSERT INTO t VALUES (1), (2)',
+    'ROLLBACK TO a',
+    'SELECT changes(), last_insert_rowid()',
+  )
+  expect(outcomes[3]).toMatchObject({ rows: [[2, 9]] })
+  await run('INSERT INTO t VALUES (1)', 'ROLLBACK TO a', 'SELECT changes()')
+  expect(sqlite.requests.slice(-2)).toEqual(['interact 2', 'interact 1'])
+})

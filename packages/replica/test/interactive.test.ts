@@ -302,15 +302,32 @@ describe.each([
     expect(await read('SELECT text FROM notes')).toEqual([['0.3']])
   })
 
+  const UNDONE = ['SAVEPOINT a', 'INSERT INTO notes (id) VALUES (8), (9)', 'ROLLBACK TO a']
+  const FAILED = ['INSERT INTO notes (id) VALUES (8), (7)']
+
   test.each([
-    ['a rollback', ['SAVEPOINT a', 'INSERT INTO notes (id) VALUES (8), (9)', 'ROLLBACK TO a']],
-    ['a failure', ['INSERT INTO notes (id) VALUES (8), (7)']],
-  ])('last_insert_rowid() and changes() after %s are those of the commit', async (_, undone) => {
+    ['last_insert_rowid()', UNDONE],
+    ['last_insert_rowid()', [...UNDONE, 'ROLLBACK TO a', 'UPDATE notes SET text = 1']],
+    ['changes()', UNDONE],
+    ['changes()', FAILED],
+  ])('%s is refused after %j, because the commit would give another answer', async (call, undone) => {
     const one = open()
     await one.send(['INSERT INTO notes (id) VALUES (7)', ...undone])
-    const seen = await one.rows("UPDATE notes SET text = last_insert_rowid() || ' ' || changes() RETURNING text")
+    for (const sql of [`SELECT ${call}`, `UPDATE notes SET text = ${call}`])
+      expect((await one.send([sql])).failure).toMatchObject({ code: 'NONDETERMINISTIC_SQL' })
+    expect(await one.rows('INSERT INTO notes (id) VALUES (1)', `SELECT ${call}`)).toEqual([[1]])
     await one.commit()
-    expect([seen, await read('SELECT text FROM notes')]).toEqual([[['7 1']], [['7 1']]])
+  })
+
+  test.each([
+    ['a rollback of an update', ['SAVEPOINT a', 'UPDATE notes SET text = 1', 'ROLLBACK TO a']],
+    ['a failure', FAILED],
+  ])('last_insert_rowid() after %s is that of the last successful insert', async (_, undone) => {
+    const one = open()
+    await one.send(['INSERT INTO notes (id) VALUES (7)', ...undone])
+    const seen = await one.rows("UPDATE notes SET text = last_insert_rowid() || '' RETURNING text")
+    await one.commit()
+    expect([seen, await read('SELECT text FROM notes')]).toEqual([[['7']], [['7']]])
   })
 })
 

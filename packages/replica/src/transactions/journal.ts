@@ -102,14 +102,34 @@ export class Journal {
     const { writes, totals } = this.#savepoints[depth] as Savepoint
     this.#savepoints.length = kind === 'rollbackTo' ? depth + 1 : depth
     if (kind === 'release') return []
+    const [undone, { past }] = [this.#writes.splice(writes), this.#totals.state]
     this.#totals = totals
-    return this.#writes.splice(writes)
+    this.#limitPast({
+      changes: past.changes && !undone.some(({ plan }) => plan.kind === 'write'),
+      lastInsertRowid: past.lastInsertRowid && !undone.some(({ plan }) => plan.isInsert),
+    })
+    return undone
+  }
+
+  /** Notes a statement that has failed. In SQLite, a failed write sets `changes()`. */
+  fail({ plan }: CheckedStatement): void {
+    this.#limitPast({ changes: plan.kind !== 'write', lastInsertRowid: true })
   }
 
   /** Frees the memory that the journal has reserved from the app's quota. */
   close(): void {
     this.#isClosed = true
     this.#free?.()
+  }
+
+  /** SQLite would report on a write that the commit does not run. So the rewriter must refuse that function until a later write sets it. */
+  #limitPast({ changes, lastInsertRowid }: RewriteState['past']): void {
+    const { state } = this.#totals
+    const past = {
+      changes: changes && state.past.changes,
+      lastInsertRowid: lastInsertRowid && state.past.lastInsertRowid,
+    }
+    this.#totals = { ...this.#totals, state: { ...state, past } }
   }
 
   #savepointBytes(): number {

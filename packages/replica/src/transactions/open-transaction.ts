@@ -225,6 +225,7 @@ export class OpenTransaction {
     this.#journal.add(writes, await rewriter.stateAfter(results.length))
     this.#view.accept()
     const failure = firstFailure(outcomes)?.error
+    if (failure !== undefined) this.#journal.fail(last.sent[results.length] as CheckedStatement)
     return failure === undefined ? { results } : { results, failure, isOver: last.isOver }
   }
 

@@ -123,7 +123,7 @@ export const writePolicy = (
 
 const BLOB_HINT = `write randomblob(16), at most ${RANDOM_BLOB_MAX_BYTES} bytes in a statement, or pass a parameter`
 const CONNECTION_HINT =
-  'use it in a transaction behind INSERT … VALUES without OR IGNORE and ON CONFLICT, or take the id from RETURNING'
+  'use it in a transaction behind INSERT … VALUES that has no OR IGNORE or ON CONFLICT and was not rolled back, or take the id from RETURNING'
 
 /** As `random()`: 64 bits, the smallest excepted. */
 export const randomInteger = (bytes: Uint8Array): string => {
