@@ -26,7 +26,7 @@ export { dataVersionOf, recoverVersion, withVersions } from './history/replayed-
 export { shipEnded, shipHistory, shipLastWrites, shipQuarantined } from './history/ship-history.js'
 export { checkKeyQuota, type KeyComponents } from './keys/create-key.js'
 export { createToken } from './keys/create-token.js'
-export { endEarlierKeys } from './keys/ended-keys.js'
+export { checkStillListed, endEarlierKeys } from './keys/ended-keys.js'
 export {
   checkManagesKeys,
   createDatabaseKey,

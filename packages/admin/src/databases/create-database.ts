@@ -11,7 +11,7 @@ import type { RequestContext } from '@dbcluster/replica'
 import type { AuditTrail } from '../audit-trail.js'
 import type { AdminComponents } from '../components.js'
 import { notFound } from '../find-database.js'
-import { endEarlierKeys } from '../keys/ended-keys.js'
+import { checkStillListed, endEarlierKeys } from '../keys/ended-keys.js'
 import type { KeyListComponents } from '../keys/keys.js'
 import type { JobListComponents } from '../list-jobs.js'
 import type { CreationQueue } from './creation-queue.js'
@@ -21,6 +21,7 @@ type QuotaComponents = Pick<AdminComponents, 'admission' | 'coordinator'>
 /** Returns a database. Creates a missing one, if the credential allows that and it was not erased. @throws DbClusterError `DATABASE_NOT_FOUND`, `QUOTA_EXCEEDED` */
 export const ensureDatabase = async (
   node: QuotaComponents &
+    Pick<AdminComponents, 'authenticator'> &
     JobListComponents &
     KeyListComponents & { readonly trail: AuditTrail; readonly creations: CreationQueue },
   context: RequestContext,
@@ -32,6 +33,7 @@ export const ensureDatabase = async (
   if (record !== undefined) return { record, created: false }
   checkMayCreate(context, database)
   checkNotErased(coordinator.record(name), database)
+  let made: EnsuredDatabase
   try {
     const ensuring = node.creations.run(context, database, async () => {
       if (coordinator.database(name) === undefined) {
@@ -40,13 +42,14 @@ export const ensureDatabase = async (
       }
       return coordinator.ask({ kind: 'ensure', name })
     })
-    const made = await context.deadline.wait(ensuring)
-    if (made.created) trail.creation(context)
-    return made
+    made = await context.deadline.wait(ensuring)
   } catch (error) {
     trail.creation(context, toDbClusterError(error).code)
     throw error
   }
+  if (made.created) trail.creation(context)
+  await checkStillListed(node, context, database)
+  return made
 }
 
 /** A late request of an erased customer would store new rows under the name, and block its next sign-up. */

@@ -1,5 +1,8 @@
+import { authorize } from '@dbcluster/auth'
 import { internalName, type Principal } from '@dbcluster/protocol'
 import { hasLifeEnded } from '@dbcluster/protocol/internal'
+import type { RequestContext } from '@dbcluster/replica'
+import type { AdminComponents } from '../components.js'
 import { type KeyListComponents, keysNaming } from './keys.js'
 
 /** A name that is about to hold the data of another owner. */
@@ -25,4 +28,17 @@ export const endEarlierKeys = async (
     return outlasts && life > resumes && life <= ended && subject !== `key:${id}`
   })
   await Promise.all(earlier.map(({ recordId: id }) => coordinator.ask({ kind: 'putKey', id, without: database })))
+}
+
+/**
+ * Checks a credential with a list of names again after its request has waited. Another owner may have taken the name meanwhile.
+ * @throws DbClusterError `UNAUTHENTICATED`, `FORBIDDEN`
+ */
+export const checkStillListed = async (
+  { authenticator }: Pick<AdminComponents, 'authenticator'>,
+  { principal, request, hops }: RequestContext,
+  database: string,
+): Promise<void> => {
+  if (hops === 0 && principal.databases !== undefined)
+    authorize(await authenticator.authenticate(request.credential), 'read', database)
 }

@@ -156,7 +156,7 @@ export class Install {
       ...(Object.keys(first).length > 0 && { settings: first }),
       ...(this.#request.signUp && { signUp: this.#request.signUp }),
       ...(fetched.isChecked && { isChecked: true }),
-      ...(await prepareLife(this.#node, this.#context.principal, { database: this.#request.target, fetched })),
+      ...(await prepareLife(this.#node, this.#context.principal, { ...this.#request, fetched })),
       ...(this.#request.wake === false && settings.hibernation_timeout !== 0 && { wake: false }),
     }
     signal.throwIfAborted()

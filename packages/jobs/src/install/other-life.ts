@@ -22,6 +22,7 @@ import {
 import { isOfLife, LIFE_END_LEVEL, type LifeMark } from '@dbcluster/protocol/internal'
 import type { RequestContext } from '@dbcluster/replica'
 import { isKnownEmpty, type TargetComponents } from './empty-target.js'
+import type { InstallRequest } from './plan.js'
 import type { Fetched, Source } from './sources/source.js'
 
 /** Where an install takes its data, and where it puts them. */
@@ -59,7 +60,7 @@ export const withinLife =
     }
     const fetched = await source(to, job)
     const target = living()
-    if (target !== undefined && isOwn(target, life)) return fetched
+    if (target !== undefined && isOwn(target, life)) return { ...fetched, continuesLife: true }
     const notes = target && { notes: [...(fetched.report.notes ?? []), NEW_LIFE] }
     const resumes = 'generation' in life ? life.generation : undefined
     const earlierEndMs = 'network' in life ? life.earlierEndMs : undefined
@@ -67,17 +68,19 @@ export const withinLife =
   }
 
 /**
- * Ends the keys of other owners, if a file is about to begin a life of its name.
+ * Ends the keys of other owners, if a file is about to begin a life of its name. So it does if the file fills a database that a mere
+ * request has created, because that may have been a late request of such a key.
  * @returns what the coordinator needs to know of that life
  */
 export const prepareLife = async (
   node: KeyListComponents,
   principal: Principal,
-  { database, fetched }: { readonly database: string; readonly fetched: Fetched },
+  { target: database, replace, fetched }: Pick<InstallRequest, 'target' | 'replace'> & { readonly fetched: Fetched },
 ): Promise<Partial<CallerRequest<'seed'>>> => {
   const { beginsLife, resumes, earlierEndMs } = fetched
-  if (beginsLife || node.coordinator.database(internalName(principal.app, database)) === undefined)
-    await endEarlierKeys(node, principal, { database, resumes })
+  const decree = node.coordinator.database(internalName(principal.app, database))?.decree
+  const fillsUnowned = !replace && !fetched.continuesLife && !decree?.signUp && !decree?.seed
+  if (beginsLife || decree === undefined || fillsUnowned) await endEarlierKeys(node, principal, { database, resumes })
   return {
     ...(beginsLife && { beginsLife }),
     ...(earlierEndMs && node.coordinator.level >= LIFE_END_LEVEL && { earlierEndMs }),

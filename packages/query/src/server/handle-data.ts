@@ -1,4 +1,4 @@
-import { ensureDatabase, notFound, notKnownYet } from '@dbcluster/admin'
+import { checkStillListed, ensureDatabase, notFound, notKnownYet } from '@dbcluster/admin'
 import { authorize } from '@dbcluster/auth'
 import { endLogOfPages } from '@dbcluster/jobs'
 import { settingsOf } from '@dbcluster/metadata'
@@ -44,6 +44,7 @@ export const handleData = async (node: QueryNode, context: RequestContext, given
   // It comes first, because the database's record may change meanwhile.
   const planning = planAhead(node, given, deadline)
   const own = planning === undefined ? node : { planner: await planning, limits: node.limits }
+  if (planning !== undefined) await checkStillListed(node, context, given.database)
   const known = node.coordinator.database(internalName(principal.app, given.database))
   const isPlainQuery = given.op === 'query' && given.since === undefined
   const short = isPlainQuery && known !== undefined ? readHere(node, context, given, known) : undefined

@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises'
 import type { Client } from '@dbcluster/client'
 import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
@@ -106,6 +107,44 @@ test.each<[string, (name: string) => Promise<unknown>]>([
     await expect(read(creator?.key)).rejects.toMatchObject({ code: 'UNAUTHENTICATED' })
   },
 )
+
+test('a list key does not read what another credential imports into the empty database of its late request', async () => {
+  const client = cluster.client(0)
+  await client.databases.create('filled', { owner: 'first', wake: false })
+  const { key } = await client.keys.create({ databases: ['filled'], scope: 'write' })
+  await client.databases.delete('filled')
+  const late = await cluster.client(0, key).database('filled')
+  await client.databases.import('filled', "CREATE TABLE t AS SELECT 'second' AS a;", { wake: false })
+  await expect(late.query('SELECT a FROM t')).rejects.toMatchObject({ code: 'UNAUTHENTICATED' })
+})
+
+test('a list key that has created its database again keeps it when its own rows return', async () => {
+  const client = cluster.client(0)
+  await client.databases.create('again', { owner: 'first', wake: false })
+  const { key } = await client.keys.create({ databases: ['again'], scope: 'write' })
+  await client.databases.delete('again')
+  const own = await cluster.client(0, key).database('again')
+  await (await client.database('again')).branch('again-kept', { wake: false })
+  await (await client.database('again-kept')).branch('again', { wake: false })
+  expect((await own.query('SELECT 1')).values).toEqual([[1]])
+})
+
+test('a request of a list key does not reach the database of a sign-up that it has waited for', async () => {
+  const client = cluster.client(0)
+  await client.databases.import('plan', "CREATE TABLE t AS SELECT 'second' AS a;", { wake: false })
+  for (const delayMs of [0, 5, 10, 20]) {
+    const database = `raced-${delayMs}`
+    await client.databases.create(database, { owner: 'first', wake: false })
+    const { key: credential } = await client.keys.create({ databases: [database], scope: 'write' })
+    await client.databases.delete(database)
+    const read = { op: 'query', database, statement: { sql: 'SELECT a FROM t' } } as const
+    const [, late] = await Promise.allSettled([
+      client.databases.create(database, { from: 'plan', owner: 'second', wake: false }),
+      pause(delayMs).then(() => cluster.ask(1, read, { credential })),
+    ])
+    expect(late.status).toBe('rejected')
+  }
+})
 
 test('a database that has come back after its deletion keeps its key, and can return to its own past', async () => {
   const client = cluster.client(0)

@@ -3,6 +3,8 @@ import type { SourceFacts } from '../plan.js'
 
 /** Describes the SQLite file that a `Source` has written. */
 export interface Fetched extends Pick<SourceFacts, 'settings' | 'foreignKeys' | 'beginsLife'> {
+  /** The data is from the present life of the target. */
+  readonly continuesLife?: true
   /** With `beginsLife`: the generation of the target's name that the data has come from. */
   readonly resumes?: number | undefined
   /** Of a database from another network: JWTs from before this time are those of an earlier owner of its name. */
