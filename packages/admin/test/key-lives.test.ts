@@ -119,7 +119,7 @@ test('a JWT opens the life that had its name when it was issued, or else the nex
   const [early, timeless, wide] = [issue(), issue({ iat: undefined }), issue(both)]
   begin(1)
   begin(2, 1)
-  const first = [early, timeless, issue()]
+  const first = [early, timeless, issue(), issue({ iat: clock.nowMs })]
   for (const jwt of first) expect(await pastOf(jwt)).toEqual([1, 2])
   end()
   const second = [issue(), issue(both)]

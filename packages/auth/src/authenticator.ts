@@ -90,18 +90,21 @@ export const createAuthenticator = (init: AuthenticatorInit): Authenticator => {
     networkId: init.networkId ?? (() => undefined),
     nowMs,
   }
+  const clockToleranceMs = init.clockToleranceMs ?? 5_000
   const verifier = new JwtVerifier({
     issuers: [
       ...(init.operatorSecrets ?? []).map(operatorIssuer),
       ...(init.jwt ?? []).map((one) => readIssuer(one, nowMs)),
     ],
-    clockToleranceMs: init.clockToleranceMs ?? 5_000,
+    clockToleranceMs,
     nowMs,
     machineMs: init.machineMs,
   })
   const principalOfJwt = async (token: string): Promise<Principal> => {
     const { principal, issuedAtMs } = await verifier.verify(token)
-    return withLivesAt(principal, issuedAtMs, lookup.findDatabase)
+    // A time in the future, such as one in milliseconds, would come after every deletion.
+    const isPast = (issuedAtMs ?? 0) <= nowMs() + clockToleranceMs
+    return withLivesAt(principal, isPast ? issuedAtMs : undefined, lookup.findDatabase)
   }
   return {
     configuredApp: (id) => keys.get(id)?.app,

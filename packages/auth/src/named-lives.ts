@@ -33,9 +33,9 @@ export const withLivesAt = (given: Principal, issuedAtMs: number | undefined, fi
 const withoutTime = (): DbClusterError =>
   new DbClusterError(
     'UNAUTHENTICATED',
-    'a database that the token names was deleted, and the token has no claim "iat"',
+    'a database that the token names was deleted, and the token has no claim "iat" in the past',
     {
-      hint: 'add the claim "iat", which shows whether the token is for the deleted database or for a later one',
+      hint: 'set "iat" in seconds, by a correct clock. It shows whether the token is for the deleted database or for a later one',
       details: { reason: 'database_deleted' satisfies RefusalReason },
     },
   )
