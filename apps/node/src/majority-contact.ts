@@ -10,15 +10,15 @@ const STORE_MS = 60_000
 interface MajorityContactInit {
   /** An empty file. Its modification time is the last contact, so that a restart does not extend the limit. */
   readonly file: string
-  /** How long the node accepts API keys without a contact. 0: for ever. */
+  /** How long the node accepts the credentials of applications without a contact. 0: for ever. */
   readonly limitMs: number
   /** Whether the node has caught up with its network, and reaches a majority of it. */
   readonly hasContact: () => boolean
 }
 
 /**
- * When this node last reached a majority of its network. A node that is cut off learns of no revocation, and cannot tell that from a
- * failure of the others. So it accepts API keys only for a limited time.
+ * When this node last reached a majority of its network. A node that is cut off learns of no revocation or deletion, and cannot tell
+ * that from a failure of the others. So it serves applications only for a limited time.
  */
 export class MajorityContact {
   readonly #init: MajorityContactInit
@@ -47,12 +47,11 @@ export class MajorityContact {
     await touch(this.#init.file).catch(() => undefined)
   }
 
-  /** Makes an authenticator refuse API keys and their tokens, with `NOT_ADMITTED`, while the last contact is too old. */
+  /** Makes an authenticator refuse all but operators, with `NOT_ADMITTED`, while the last contact is too old. */
   guard(authenticator: Authenticator): Authenticator {
     const withoutContact: Authenticator['authenticate'] = async (credential) => {
       const principal = await authenticator.authenticate(credential)
-      // The proof of an operator and the JWT of an issuer cannot be revoked.
-      if (!principal.subject.startsWith('key:') || this.#init.hasContact()) return principal
+      if (principal.operator === true || this.#init.hasContact()) return principal
       throw this.#refusal()
     }
     const { limitMs } = this.#init
@@ -69,7 +68,7 @@ export class MajorityContact {
     const limit = formatDuration(this.#init.limitMs)
     return new DbClusterError(
       'NOT_ADMITTED',
-      `this node has not reached a majority of its network for more than ${limit}, so it cannot tell whether the API key was revoked`,
+      `this node has not reached a majority of its network for more than ${limit}, so it cannot tell whether the credential and its databases still exist`,
       {
         hint: 'send the request to another node. If most nodes are down, start them, run `dbcluster network recover`, or raise auth.max_isolation',
         details: { reason: 'isolated', retry_after: 1 },

@@ -1,3 +1,4 @@
+import { createHmac } from 'node:crypto'
 import { mkdtempSync, rmSync, utimesSync } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -15,6 +16,13 @@ const MINUTE_MS = 60_000
 const ISOLATED = { code: 'NOT_ADMITTED', details: { reason: 'isolated' } }
 const { key, record } = createApiKey({ app: 'shop', scope: 'read' })
 const clusterKey = new Uint8Array(32).fill(7)
+const JWT_SECRET = 'the secret of the issuer in this test'
+
+const issueJwt = (): string => {
+  const claims = { app: 'shop', scope: 'read', exp: Date.now() / 1_000 + 60 }
+  const input = [{ alg: 'HS256' }, claims].map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
+  return `${input.join('.')}.${createHmac('sha256', JWT_SECRET).update(input.join('.')).digest('base64url')}`
+}
 
 let directory: string
 let connected: readonly string[]
@@ -30,7 +38,8 @@ afterEach(() => {
 
 /** The authenticator of the node `a`, one of three. */
 const start = (...sets: readonly string[]) => {
-  const text = JSON.stringify({ node: { data_dir: directory }, auth: { api_keys: [record] } })
+  const auth = { api_keys: [record], jwt: [{ algorithm: 'HS256', key: JWT_SECRET }] }
+  const text = JSON.stringify({ node: { data_dir: directory }, auth })
   const roster = { members: ['a', 'b', 'c'].map((peerId) => ({ peerId })) }
   return openAuthenticator(loadNodeConfig({ text, sets, directory }).config, {
     keys: { clusterKey, acceptedClusterKeys: [] },
@@ -42,7 +51,7 @@ const start = (...sets: readonly string[]) => {
   })
 }
 
-test('a node that is cut off refuses API keys after 15 minutes, until it reaches a majority again', async () => {
+test('a node that is cut off refuses API keys and JWTs after 15 minutes, until it reaches a majority again', async () => {
   const { authenticate } = await start()
   jest.advanceTimersByTime(20 * MINUTE_MS)
   connected = []
@@ -50,6 +59,7 @@ test('a node that is cut off refuses API keys after 15 minutes, until it reaches
   expect(await authenticate(key)).toMatchObject({ app: 'shop' })
   jest.advanceTimersByTime(MINUTE_MS)
   await expect(authenticate(key)).rejects.toMatchObject(ISOLATED)
+  await expect(authenticate(issueJwt())).rejects.toMatchObject(ISOLATED)
   const ofOperator = createOperatorToken(deriveKey(clusterKey, OPERATOR_PURPOSE, 32), 'shop')
   expect(await authenticate(ofOperator)).toMatchObject({ operator: true })
   connected = ['c']

@@ -82,7 +82,7 @@ export const AuthSection = section('Credentials that this node accepts from appl
   jwt: Type.Array(JwtIssuerSchema, { maxItems: 16, default: [], description: 'Issuers whose JWTs this node accepts.' }),
   max_isolation: duration(0, {
     default: '15m',
-    description: 'A node that reaches no majority for this long refuses API keys, which may be revoked. 0 = never.',
+    description: 'A node that reaches no majority for this long refuses keys, tokens and JWTs. 0 = never.',
   }),
   clock_tolerance: duration(0, {
     default: '5s',
