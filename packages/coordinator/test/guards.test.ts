@@ -58,6 +58,34 @@ test('a deletion without a majority fails, and does not happen later', () => {
   expect(generations(cluster)).toEqual([1, 1, 1])
 })
 
+test.each([
+  ['disconnected', true],
+  ['silent', false],
+])('a deletion is refused while the nodes with most replicas are %s, because they could serve on', (_, isNoticed) => {
+  const peers = [...NODES, 'NodeD', 'NodeE']
+  const cluster = new LocalCluster()
+  for (const peerId of peers) cluster.add(peerId, { ...EMPTY_MEMORY, roster: rosterOf(peers) })
+  cluster.pass(1_000)
+  cluster.ensure('NodeA', name)
+  const holders = cluster.node('NodeA').core.usable(name)?.decree.replicas ?? []
+  const [asked = '', ...away] = holders.map(({ peerId }) => peerId)
+  const cut = (cutOff: readonly string[]): void => {
+    cluster.hold = ({ from, to }) => cutOff.includes(from) !== cutOff.includes(to)
+    for (const peerId of isNoticed ? away : [])
+      cluster.node(asked).dispatch({ type: cutOff.includes(peerId) ? 'peerDisconnected' : 'peerConnected', peerId })
+  }
+  cut(away)
+  const refused = ask(cluster, asked, DELETE)
+  cluster.pass(isNoticed ? 100 : 2_500)
+  expect(refused()).toBe('DATABASE_UNAVAILABLE')
+  cut(away.slice(1))
+  cluster.pass(30_000)
+  expect(peers.map((peerId) => cluster.node(peerId).core.usable(name)?.decree.generation)).toEqual([1, 1, 1, 1, 1])
+  const deleted = ask(cluster, asked, DELETE)
+  cluster.pass(2_500)
+  expect(deleted()).toBe('ok')
+})
+
 test.each<[CallerRequest, Change, string]>([
   [DELETE, PROTECTED, 'DATABASE_PROTECTED'],
   [SEED, PROTECTED, 'DATABASE_PROTECTED'],

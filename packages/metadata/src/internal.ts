@@ -10,3 +10,4 @@ export {
   templateGenerationOf,
   templatesOf,
 } from './sources.js'
+export { refusalIfUnreached } from './unreached.js'

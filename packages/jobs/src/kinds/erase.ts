@@ -12,6 +12,7 @@ import {
   type StoreComponents,
 } from '@dbcluster/admin'
 import { settingsOf } from '@dbcluster/metadata'
+import { refusalIfUnreached } from '@dbcluster/metadata/internal'
 import {
   DbClusterError,
   type ErasureReport,
@@ -112,14 +113,14 @@ const checkErasable = ({ coordinator, network }: EraseComponents, { name, databa
   if (record?.deleted === false) checkUnprotected(record)
   const [members, up] = [coordinator.roster?.members ?? [], nodesUp(network)]
   const count = members.filter(({ peerId }) => up.has(peerId)).length
-  if (2 * count > members.length) return
-  throw new DbClusterError(
-    'INSUFFICIENT_NODES',
-    `only ${count} of ${members.length} nodes are up, so ${database} is not erased`,
-    {
-      hint: 'nothing has changed: start a majority of the nodes',
-    },
-  )
+  if (2 * count <= members.length)
+    throw new DbClusterError(
+      'INSUFFICIENT_NODES',
+      `only ${count} of ${members.length} nodes are up, so ${database} is not erased`,
+      { hint: 'nothing has changed: start a majority of the nodes' },
+    )
+  const refusal = record?.deleted === false && refusalIfUnreached(record, members, (peerId) => up.has(peerId))
+  if (refusal) throw refusal
 }
 
 /** Refuses a retried erasure if the name has ever been reused. The retry could erase a database that someone created after the first attempt. */

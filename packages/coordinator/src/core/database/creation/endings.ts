@@ -118,12 +118,13 @@ export class Endings extends Part {
       if (!context.mayVote || !context.isMajorityWithUs(context.connected) || !context.isDue(open.nextRoundMs)) return
       open.round = new EndRound(context, [own?.promised, open.highest])
     }
-    const error = refusalIfProtected(record)
+    const guarded = refusalIfProtected(record)
     const hasExpired = open.expires && (settingsOf(record).expiresAtMs ?? Number.POSITIVE_INFINITY) <= context.reachedMs
-    const outcome = open.round.advance(record, error === undefined && (open.callers.length > 0 || hasExpired))
+    const outcome = open.round.advance(record, guarded === undefined && (open.callers.length > 0 || hasExpired))
     open.isProposed ||= open.round.step === 'end'
     if (outcome === undefined) return
     if (outcome === 'end') return this.#carryOut(name, open)
+    const error = guarded ?? open.round.refusal
     open.highest = open.round.seen?.promised
     open.round = undefined
     open.nextRoundMs = this.#after(isWanted ? context.config.retryMs : context.config.successorAfterMs)
