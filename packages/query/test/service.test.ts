@@ -14,6 +14,21 @@ const database = 'users'
 const SELECT = { sql: 'SELECT 1' }
 
 describe('who may do what', () => {
+  test.each([
+    ['a key that has lost the name', { subject: 'key:ended' }, 'UNAUTHENTICATED'],
+    ['a key that has kept it', { subject: 'key:kept', since: { users: 1 } }, undefined],
+    ['a JWT of the earlier owner', { subject: 'jwt', since: { users: 1 } }, 'UNAUTHENTICATED'],
+    ['a JWT of the present owner', { subject: 'jwt', since: { users: 2 } }, undefined],
+  ])('a node that has missed the new owner of a name forwards %s', async (_, given, code) => {
+    const { ask, components } = createWorld({
+      records: [{ ...recordOf('app_users'), lifeEnd: { generation: 1, atMs: 1 } }],
+    })
+    Object.assign(components.coordinator, { key: (id: string) => ({ id, without: id === 'ended' ? ['users'] : [] }) })
+    const principal = { databases: ['users', 'other'], ...given }
+    const response = await ask({ op: 'settings', database }, { hops: 1, principal })
+    expect(response.ok ? undefined : response.error.code).toBe(code)
+  })
+
   const cases: readonly (readonly ['read' | 'write' | 'admin', Operation, string | undefined])[] = [
     ['read', { op: 'list' }, undefined],
     ['read', { op: 'networkStatus' }, undefined],

@@ -38,6 +38,7 @@ import { deadlineOf } from './deadline-of.js'
 import { type QueryComponents, withDefaults } from './defaults.js'
 import { isDormant, refuseIfDormant } from './dormancy.js'
 import { failureOf } from './failure.js'
+import { checkForwardedList } from './forwarded-lists.js'
 import { type GrantedLease, type LeaseRequest, ProcessLeases } from './grant-lease.js'
 import { handle } from './handlers.js'
 import { createLeaseService, type LeaseService } from './lease-service.js'
@@ -246,6 +247,7 @@ export class QueryService {
       served.principal = await open()
       const context = withDatabase(served as RequestContext)
       refuseIfDormant(this.#node, context)
+      checkForwardedList(this.#node, context)
       admitted = this.#admission.enter(context)
       const { result, meta } = await this.#catchingUp.run(context, () => handle(this.#node, context))
       const { rate } = admitted
