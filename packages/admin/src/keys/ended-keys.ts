@@ -36,9 +36,10 @@ export const endEarlierKeys = async (
  */
 export const checkStillListed = async (
   { authenticator }: Pick<AdminComponents, 'authenticator'>,
-  { principal, request, hops }: RequestContext,
+  { principal, request }: RequestContext,
   database: string,
 ): Promise<void> => {
-  if (hops === 0 && principal.databases !== undefined)
+  // Forwarded requests and the node's own have no credential.
+  if (request.credential !== undefined && principal.databases !== undefined)
     authorize(await authenticator.authenticate(request.credential), 'read', database)
 }
