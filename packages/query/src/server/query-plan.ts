@@ -1,5 +1,5 @@
 import { Deadline } from '@dbcluster/base'
-import type { Principal, RowsResult, Statement } from '@dbcluster/protocol'
+import type { Operation, Principal, RowsResult } from '@dbcluster/protocol'
 import type { QueryNode } from './components.js'
 import { handle } from './handlers.js'
 
@@ -41,7 +41,7 @@ export const schemaNames = async (
 const peek = async (
   node: QueryNode,
   principal: Principal,
-  query: { readonly database: string; readonly statement: Statement },
+  query: Pick<Extract<Operation, { op: 'query' }>, 'database' | 'statement'>,
 ): Promise<RowsResult['rows']> => {
   const operation = { op: 'query', peek: true, ...query } as const
   const request = { requestId: 'query-plan', timeoutMs: PLAN_WITHIN_MS, operation }
