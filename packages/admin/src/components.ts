@@ -34,8 +34,8 @@ export interface AdminComponents extends DatabaseComponents {
   readonly sizes: Pick<ReplicaSizes, 'of'>
   /** Lists this node's quarantined replicas of deleted or replaced databases, oldest first. */
   readonly removedReplicas: Pick<RemovedReplicas, 'list'> & Partial<Pick<RemovedReplicas, 'verify'>>
-  /** Lists all replicas in this node's quarantine, for the status of a drained node. If undefined, that status shows no quarantined replicas. */
-  readonly remains: Pick<Remains, 'list'> | undefined
+  /** All replicas in this node's quarantine. If undefined, the status of a drained node shows none, and a purge deletes none. */
+  readonly remains: (Pick<Remains, 'list'> & Partial<Pick<Remains, 'present' | 'erase'>>) | undefined
   /** Copies a replica at an exact Raft index, and replays archived writes. Undefined if the node cannot read the log of its rqlited. */
   readonly logs: Pick<ReplicaLogs, 'takeImage' | 'replay'> | undefined
   /** The SQLite version of this node's rqlited. A restore warns if the history was written with another version. */

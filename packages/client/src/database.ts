@@ -263,7 +263,7 @@ export class Database {
     return this.#caller.send({ op: 'history', database: this.name }, options)
   }
 
-  /** Backs the database up, and deletes all its earlier backups and history. The result has `purged`. Takes an `admin` key. */
+  /** Backs the database up, and deletes its earlier states in the store and on the nodes. The result has `purged`. Takes an `admin` key. */
   purgeHistory(options?: BackupOptions): Promise<JobStatus> {
     return follow(this.#caller, { op: 'purgeHistory', database: this.name }, options)
   }

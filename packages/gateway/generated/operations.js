@@ -1690,7 +1690,7 @@ export const DECLARED = {
     output: { type: "object", properties: HistoryPage, required: ["entries", "gaps", "cursor"] },
   },
   purgeHistory: {
-    summary: "Starts a job that backs up a database, and then deletes that database's earlier backups and history of writes",
+    summary: "Starts a job that backs up a database, and then deletes its earlier states, in the backup store and on the nodes",
     input: {
       type: "object",
       properties: {

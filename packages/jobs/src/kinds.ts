@@ -1,6 +1,7 @@
 import type { SlotLimits } from '@dbcluster/admin'
 import type { AuditAction, JobKind, TransferStatus } from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
+import type { PurgeComponents } from './erasure/purge-nodes.js'
 import type { InstallComponents } from './install/install.js'
 import type { PastComponents } from './install/sources/past.js'
 import type { PresentComponents } from './install/sources/present.js'
@@ -14,7 +15,12 @@ import { purgeHistory } from './kinds/purge-history.js'
 import type { JobOrder } from './work.js'
 
 /** The node components that the jobs of all kinds need. */
-export type JobComponents = InstallComponents & UploadComponents & PastComponents & PresentComponents & EraseComponents
+export type JobComponents = InstallComponents &
+  UploadComponents &
+  PastComponents &
+  PresentComponents &
+  EraseComponents &
+  PurgeComponents
 
 /** One kind of job. */
 export interface Kind<K extends JobKind> {

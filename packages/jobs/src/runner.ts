@@ -142,17 +142,16 @@ export class JobRunner {
     return this.#activeJobs().some(({ record }) => isOnIt(record.info))
   }
 
-  /** Cancels the jobs of an erased database, up to and including `generation`. Deletes their records too, because messages in them may quote rows. */
-  async erase({
-    app,
-    database,
-    generation,
-  }: Required<Pick<JobInfo, 'app' | 'database' | 'generation'>>): Promise<void> {
-    const reason = new DbClusterError('CANCELLED', `the job was cancelled, because ${database} was erased`)
+  /** Cancels the jobs of an erased or purged database, up to and including `generation`. Deletes their records too, which may quote rows. */
+  async erase(
+    { app, database, generation }: Required<Pick<JobInfo, 'app' | 'database' | 'generation'>>,
+    isWanted: (info: JobInfo) => boolean = ({ kind }) => kind !== 'erase',
+  ): Promise<void> {
+    const reason = new DbClusterError('CANCELLED', `the job was cancelled, because ${database} was erased or purged`)
     for (const job of [...this.#jobs.values()]) {
       const { info } = job
       const isOfIt = info.app === app && info.database === database && (info.generation ?? 1) <= generation
-      if (!isOfIt || info.kind === 'erase') continue
+      if (!isOfIt || !isWanted(info)) continue
       await job.cancel(reason)
       await this.#forget(job)
     }

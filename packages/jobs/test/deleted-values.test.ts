@@ -2,13 +2,7 @@ import { EventEmitter, once } from 'node:events'
 import { copyFileSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { CallerRequest } from '@dbcluster/coordinator'
-import {
-  DbClusterError,
-  type ForwardRequest,
-  type Operation,
-  type RowsResult,
-  type TransferStatus,
-} from '@dbcluster/protocol'
+import { DbClusterError, type ForwardRequest, type Operation, type TransferStatus } from '@dbcluster/protocol'
 import { startReplica, type TestReplica } from '@dbcluster/query/test-rqlited'
 import { createWorld, HERE, recordOf, type World, type WorldInit } from '@dbcluster/query/test-world'
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals'
@@ -27,7 +21,6 @@ let claims: number
 const jobs = new EventEmitter()
 
 const execute = (sql: string) => world.result({ op: 'execute', database, statement: { sql } })
-const rows = async (sql: string) => (await world.result<RowsResult>({ op: 'query', database, statement: { sql } })).rows
 const run = async (operation: Operation): Promise<TransferStatus> => {
   let status = await world.result<TransferStatus>(operation)
   jobs.emit('begun')
@@ -71,17 +64,12 @@ beforeAll(async () => {
 afterEach(() => world.service.close())
 afterAll(() => rqlited.stop())
 
-test('a purge stores a backup without deleted values, and changes no row, rowid or schema', async () => {
-  const stored: Buffer[] = []
-  const purgeHistory = async () => stored.push(await image()) && { backups: 1, segments: 0 }
-  begin({ backups: { purgeHistory } })
-  await writeAndDelete()
-  const schema = await rows('SELECT name, sql FROM sqlite_schema ORDER BY 1')
-  await run({ op: 'purgeHistory', database })
-  expect(stored.map((file) => file.includes('xyzzysecret'))).toEqual([false])
-  expect(await rows('SELECT name, sql FROM sqlite_schema ORDER BY 1')).toEqual(schema)
-  for (const from of ['plain', "five('kept')", "four WHERE four MATCH 'kept'"])
-    expect(await rows(`SELECT rowid, a FROM ${from}`)).toEqual([[2, 'kept']])
+test('a purge is refused while a node is down, and only a node may send its last step', async () => {
+  begin({ backups: {} })
+  const members = [HERE, 'away'].map((peerId) => ({ peerId, incarnation: 'a'.repeat(16) }))
+  Object.assign(world.components.coordinator, { roster: { networkId: 'n', epoch: 1, members } })
+  await expect(run({ op: 'purgeHistory', database })).rejects.toMatchObject({ code: 'INSUFFICIENT_NODES' })
+  await expect(run({ op: 'finishPurge', database, generation: 1 })).rejects.toMatchObject({ code: 'FORBIDDEN' })
 })
 
 test('a sign-up gets no deleted values of its template', async () => {

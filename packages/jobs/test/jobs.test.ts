@@ -74,7 +74,7 @@ const startNode = (kind: JobKind, init: WorldInit = {}) => {
   const backups = {
     backUpNow: (_: string, { signal }: Signalled) => hold({ backup: { takenAtMs: 0, storedBytes: 1 } }, signal),
     check: (_: string, { signal }: Signalled) => hold({ backups: [], damages: [] }, signal),
-    purgeHistory: (_: string, signal: AbortSignal) => hold({ backups: 1, segments: 0 }, signal),
+    purge: (_: string, { signal }: Signalled) => hold({ backups: 1, segments: 0 }, signal),
     failing: async () => [],
   }
   const home = mkdtempSync(join(folder, 'node-'))

@@ -62,6 +62,7 @@ export const TRAITS = {
   reservations: { scope: "operator", repeatable: true, changes: true, level: 4 },
   history: { scope: "admin", repeatable: true, level: 3, http: "GET /v1/history/{database}" },
   purgeHistory: { scope: "admin", repeatable: true, changes: true, level: 3, audit: "purgeHistory", http: "DELETE /v1/history/{database}" },
+  finishPurge: { scope: "admin", repeatable: true, level: 7 },
   shipHistory: { scope: "admin", repeatable: true, level: 3 },
   branch: { scope: "read", level: 3, http: "POST /v1/transfers/branch" },
   promote: { scope: "admin", level: 4, http: "POST /v1/transfers/promote" },
@@ -313,6 +314,7 @@ export const FIELDS = {
     after: { option: true, guess: "follow" },
   },
   purgeHistory: { database: { form: "name" }, job: { level: 4 }, repeated: { level: 4 } },
+  finishPurge: { database: { form: "name" } },
   shipHistory: { database: { form: "name" } },
   branch: {
     database: { form: "name" },

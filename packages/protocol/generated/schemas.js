@@ -394,6 +394,7 @@ export const SCHEMAS = {
     repeated: Type.Optional(Type.Boolean()),
     digest: Type.Optional(Type.String({ pattern: "^[0-9a-f]{32}$" })),
   }, { additionalProperties: false }),
+  finishPurge: Type.Object({ op: Type.Literal("finishPurge"), database: Type.String({ maxLength: 256 }), generation: Type.Integer({ minimum: 0, maximum: 9007199254740991 }) }, { additionalProperties: false }),
   shipHistory: Type.Object({ op: Type.Literal("shipHistory"), database: Type.String({ maxLength: 256 }), generation: Type.Optional(Type.Integer({ minimum: 1, maximum: 9007199254740991 })) }, { additionalProperties: false }),
   branch: Type.Object({
     op: Type.Literal("branch"),

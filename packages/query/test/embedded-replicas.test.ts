@@ -46,7 +46,7 @@ const syncMarks = {
     marks === undefined ? Promise.reject(new Error('down')) : [marks.get(name) ?? []].flat(),
   write: async (name: string, mark: SyncMark) => void marks?.set(name, mark),
 }
-const backups = { syncMarks, purgeHistory: async () => ({ backups: 0, segments: 0 }) } as never
+const backups = { syncMarks } as never
 
 const startNode = (maxBytes = 1024 * MIB, own = mkdtempSync(join(scratch, 'node-'))): void => {
   ;[directory, nowMs, counts, unheard] = [own, 0, {}, undefined]
@@ -275,13 +275,13 @@ describe('a log of pages', () => {
     expect([counts.bridge, logHas('SECRET')]).toEqual([0, false])
   })
 
-  test('is deleted by a purge, and its clients get the whole file', async () => {
+  test('is deleted by VACUUM, and its clients get the whole file', async () => {
     await write(fill(1, 60, 'SECRET'))
     const client = await Client.open()
     const { generation } = client
     await write("DELETE FROM t WHERE v LIKE 'SECRET%'")
     await client.sync()
-    await world.result({ op: 'purgeHistory', database: 'users' })
+    await write('VACUUM')
     await world.service.pageLogs.settle(NAME)
     expect(logFiles()).toEqual([])
     await expect(request('export', generation)).rejects.toMatchObject({ code: 'CONFLICT' })

@@ -7,12 +7,3 @@ export const FULL_TEXT_TABLES = `SELECT name FROM sqlite_schema WHERE type = 'ta
 /** The statement that merges a full-text index, which drops the words of deleted rows. Unlike `rebuild`, it changes no result of a search. */
 export const mergeFullText = (table: string): string =>
   `INSERT INTO ${quoteIdentifier(table)} (${quoteIdentifier(table)}) VALUES ('optimize')`
-
-/** Begins the names of the empty indexes by which a purge keeps the rowids through `VACUUM`. */
-export const PURGE_PIN = 'dbcluster_purge_'
-
-const PURGE_STEP =
-  /^(?:CREATE INDEX dbcluster_purge_\d+ ON .* WHERE 0|INSERT INTO (".*") \(\1\) VALUES \('optimize'\))$/s
-
-/** Whether a statement is one of those that a purge sends before `VACUUM`. */
-export const isPurgeStep = (sql: string): boolean => sql.length < 4_096 && PURGE_STEP.test(sql)

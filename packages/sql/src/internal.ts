@@ -20,6 +20,6 @@ export { checkSchemaSize, explainSchemaSize } from './determinism/schema-size.js
 export { usesTime } from './determinism/uses-time.js'
 export { UUID_FUNCTIONS } from './determinism/volatile-names.js'
 export { withRealLookups } from './dialect/real-lookups.js'
-export { FULL_TEXT_TABLES, isPurgeStep, mergeFullText, PURGE_PIN } from './full-text.js'
+export { FULL_TEXT_TABLES, mergeFullText } from './full-text.js'
 export { PRAGMA_MARK_PREFIX } from './hidden-table.js'
 export { canonicalTables, isSystemTable, plannerWithin, schemaCheckOf, type TableKinds } from './narrow.js'

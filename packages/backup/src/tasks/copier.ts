@@ -44,6 +44,8 @@ export interface CopyOptions extends Pick<Copy, 'onStored' | 'needsPosition'> {
 export class Copier {
   readonly #config: CopierConfig
   readonly #components: CopierComponents
+  /** By name: the running backup of an ended database. The schedule runs one at a time. */
+  readonly #lastCopies = new Map<string, Promise<unknown>>()
 
   constructor(config: CopierConfig, components: CopierComponents) {
     this.#config = config
@@ -54,9 +56,16 @@ export class Copier {
   async backUp(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
     const { undecided } = this.#components.setBacks
     undecided.delete(subject.clusterId)
-    const last = await this.#backUp(subject, signal)
+    const running = this.#backUp(subject, signal)
+    if (subject.rest === 'ended') this.#lastCopies.set(subject.database, running)
+    const last = await running.finally(() => this.#lastCopies.delete(subject.database))
     // What the store has of an ended database may be abandoned, so the schedule must try again.
     return undecided.delete(subject.clusterId) ? undefined : last
+  }
+
+  /** Resolves when this node has no temporary copy of an ended generation of the database. */
+  async lastCopiesEnded(database: string): Promise<void> {
+    await this.#lastCopies.get(database)?.catch(() => undefined)
   }
 
   async #backUp(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {

@@ -62,6 +62,7 @@ export const purgeDatabase = async (
   const packed = await merger.merge(signal, { marks: [mark], dropsDamaged: true })
   onProgress?.(DONE.merge)
   const onDeleted = (share: number): void => onProgress?.(DONE.merge + share * (DONE.deletion - DONE.merge))
+  if (through !== undefined) await parts.copier.lastCopiesEnded(database)
   const { backups, segments } = await enforcePurge(parts, mark, { signal, onDeleted })
   await erasePurged(catalog, database, signal)
   return { backups, segments: segments + packed }

@@ -18,7 +18,7 @@ import { checkUnprotected, checkWritable, databaseFull } from '@dbcluster/replic
 
 /** A request to create a database from a file. The database names have no app prefix. */
 export interface InstallRequest {
-  readonly kind: 'import' | 'restore' | 'branch' | 'promote' | 'create'
+  readonly kind: 'import' | 'restore' | 'branch' | 'promote' | 'create' | 'purge'
   readonly target: string
   /** The database that the file comes from. Absent for an import, and for the kind `create` without a template database. */
   readonly source?: string
@@ -28,7 +28,7 @@ export interface InstallRequest {
   readonly force?: boolean | undefined
   /** Whether the new database is woken. @default true */
   readonly wake?: boolean | undefined
-  /** The time at which a new branch expires. */
+  /** The time at which a new branch, or a purged database, expires. */
   readonly expiresAtMs?: number | undefined
   /** The settings that the caller requests, for the kinds `branch` and `create`. They override inherited settings. */
   readonly settings?: SettingValues
@@ -232,6 +232,7 @@ const checkSize = (situation: Situation, settings: SettingValues): void => {
   const { request, caller, source, target, maxSizeBytes } = situation
   // A restore may exceed the size limit if the target is new, or if `max_size` comes from the backup. The database then just cannot grow further.
   if (request.kind === 'restore' && (target === undefined || settings.max_size !== undefined)) return
+  if (request.kind === 'purge') return
   const limitBytes = Number(settings.max_size ?? (target && settingValuesOf(target))?.max_size ?? maxSizeBytes)
   const { usedBytes = 0 } = source
   if (limitBytes === 0 || usedBytes <= limitBytes) return

@@ -122,13 +122,14 @@ export class TargetFence {
 
   /** `replace` and `force` give up all that the target has. They are also the repair of a target that cannot be read. */
   get #mustCheck(): boolean {
-    return this.#request.kind === 'promote' && this.#request.force !== true
+    const { kind, force } = this.#request
+    return kind === 'purge' || (kind === 'promote' && force !== true)
   }
 
   #refuseUnchecked(cause?: unknown): void {
     if (!this.#mustCheck) return
     throw new DbClusterError('DATABASE_UNAVAILABLE', `${this.#request.target} could not be checked for later writes`, {
-      hint: 'this job has changed nothing. Repeat it when the database serves, or replace it unchecked: force=true, --force',
+      hint: `this job has changed nothing. Repeat it when the database serves${this.#request.kind === 'purge' ? '' : ', or replace it unchecked: force=true, --force'}`,
       cause,
     })
   }

@@ -1,27 +1,34 @@
 import { randomBytes } from 'node:crypto'
+import { rename, rm } from 'node:fs/promises'
 import {
   backupsOf,
-  type CopyComponents,
   checkedOwnPastOf,
   checkHasExisted,
   firstGenerationOf,
   notOwnPast,
   type StoreComponents,
 } from '@dbcluster/admin'
-import { internalName, type TransferStatus } from '@dbcluster/protocol'
+import { settingValuesOf } from '@dbcluster/metadata'
+import { type DatabaseRecord, internalName, OPERATIONS, type TransferStatus } from '@dbcluster/protocol'
 import { checkUnprotected, checkWritable, type RequestContext } from '@dbcluster/replica'
-import type { TargetComponents } from '../install/empty-target.js'
-import { atSource, requireSource, whereverSourceIs } from '../source-replica.js'
-import type { JobOrder, Stage } from '../work.js'
-import { dropRemains } from './drop-remains.js'
+import { checkAllUp, type PurgeComponents, purgeNodes, unlessOnlyVersionsStay } from '../erasure/purge-nodes.js'
+import { Install, type InstallComponents } from '../install/install.js'
+import type { InstallRequest } from '../install/plan.js'
+import { fromPresent, type PresentComponents } from '../install/sources/present.js'
+import type { Source } from '../install/sources/source.js'
+import { whereverSourceIs } from '../source-replica.js'
+import type { JobContext, JobOrder, Stage } from '../work.js'
+
+type Components = InstallComponents & PresentComponents & PurgeComponents
 
 /**
- * Starts a job that deletes the backups and the archived writes of a database. If the database still exists, the job first removes
- * the deleted values from its file, and takes a new backup.
- * @throws DbClusterError `BACKUPS_OFF`, `FORBIDDEN`, `DATABASE_NOT_FOUND`, `DATABASE_PROTECTED`, `DATABASE_READ_ONLY`, `DATABASE_UNAVAILABLE`
+ * Starts a job that deletes all earlier states of a database, in the store and on the nodes. If the database still exists, the job first
+ * replaces it with a copy that has no deleted values, and backs that up.
+ * @throws DbClusterError `BACKUPS_OFF`, `FORBIDDEN`, `DATABASE_NOT_FOUND`, `DATABASE_PROTECTED`, `DATABASE_READ_ONLY`, `DATABASE_UNAVAILABLE`,
+ * `INSUFFICIENT_NODES`, `UPGRADE_REQUIRED`
  */
 export const purgeHistory = async (
-  node: StoreComponents & CopyComponents & TargetComponents,
+  node: Components,
   context: RequestContext,
   { database, start }: JobOrder<'purgeHistory'>,
 ): Promise<TransferStatus> => {
@@ -33,29 +40,66 @@ export const purgeHistory = async (
     if (!stored.every(await checkedOwnPastOf(node, context, database)))
       throw notOwnPast(database, 'purge the backups of an earlier database of this name')
   }
+  node.coordinator.requireLevel(OPERATIONS.finishPurge.level ?? 0, 'a purge')
+  checkAllUp(node, database)
+  const purge = async (generation: number, job: JobContext): Promise<Stage> => {
+    const onProgress = (progress: number): void => job.report({ phase: 'storing', bytes: null, progress })
+    const purging = backups.purge(name, { signal: job.signal, onProgress, through: generation })
+    await purging.catch(unlessOnlyVersionsStay)
+    await purgeNodes(node, context, { database, generation, signal: job.signal })
+    return { phase: 'done', bytes: null, purged: await purging }
+  }
   const record = node.coordinator.database(name)
-  const here = (): Promise<TransferStatus> =>
-    start(async (job) => {
-      const { signal, report } = job
-      const onProgress = (progress: number): void => report({ phase: 'storing', bytes: null, progress })
-      const purge = async (): Promise<Stage> => ({
-        phase: 'done',
-        bytes: null,
-        purged: await backups.purgeHistory(name, signal, onProgress),
-      })
-      if (record === undefined) return purge()
-      await dropRemains(node, context, { database, record, signal })
-      await endLogOfPages(node, name)
-      return whereverSourceIs(node, context, { record, job, operation: { op: 'purgeHistory', database } }, purge)
-    })
-  if (record === undefined) return here()
+  if (record === undefined) {
+    const last = node.coordinator.record(name)
+    // A database that is being created has no past yet.
+    const generation = (last?.decree.generation ?? 0) - (last?.deleted === false ? 1 : 0)
+    return start((job) => purge(generation, job))
+  }
   checkUnprotected(record)
   checkWritable(record)
-  return atSource(node, context, { record }, async () => {
-    await requireSource(node, context, name)
-    return here()
-  })
+  const install = new Install(node, context, replacementOf(node, record, database))
+  return fromPresent(node, context, { database }, (source) =>
+    install.start(cleaned(node, source), (replace) =>
+      start(async (job) => {
+        // With the job's own id, a retry would take the new database for proof that the whole purge has succeeded.
+        await replace({ ...job, id: randomBytes(16).toString('hex'), intend: async () => undefined })
+        await endLogOfPages(node, name)
+        const { signal } = job
+        await whereverSourceIs(node, context, { record, job, operation: { op: 'backup', database } }, async () => {
+          job.report({ phase: 'storing', bytes: null })
+          await backups.backUpNow(name, { signal })
+          return { phase: 'done', bytes: null }
+        })
+        return purge(record.decree.generation, job)
+      }),
+    ),
+  )
 }
+
+/** A new cluster has neither the Raft log nor the snapshots of the old one. It keeps what a restore would drop. */
+const replacementOf = (node: Components, record: DatabaseRecord, database: string): InstallRequest => {
+  const expiry = settingValuesOf(record)?.expires_at
+  return {
+    kind: 'purge',
+    source: database,
+    target: database,
+    replace: true,
+    wake: node.databases.running(record.name) !== undefined,
+    expiresAtMs: expiry === undefined ? undefined : Number(expiry),
+    ...(record.decree.signUp && { signUp: record.decree.signUp }),
+  }
+}
+
+/** Removes the deleted values from the free space and the full-text indexes of the copy. */
+const cleaned =
+  ({ copies }: Components, source: Source): Source =>
+  async (to, job) => {
+    const [fetched, raw] = [await source(to, job), `${to}.raw`]
+    await rename(to, raw)
+    await copies.cleanCopy(raw, to, { signal: job.signal }).finally(() => rm(raw, { force: true }))
+    return fetched
+  }
 
 /**
  * The log of pages for embedded replicas has earlier states too. A claim for a log that does not exist supersedes it, so its node deletes it,

@@ -24,7 +24,7 @@ export interface HistoryOperations {
     output: HistoryPage
   }
 
-  /** Starts a job that backs up a database, and then deletes that database's earlier backups and history of writes. */
+  /** Starts a job that backs up a database, and then deletes its earlier states, in the backup store and on the nodes. */
   purgeHistory: {
     traits: {
       scope: 'admin'
@@ -36,6 +36,16 @@ export interface HistoryOperations {
     }
     input: JobInput
     output: TransferStatus
+  }
+
+  /** Between nodes: deletes the node's files of the generations that a purge has covered. */
+  finishPurge: {
+    traits: { scope: 'admin'; repeatable: true; level: 7 }
+    input: OnDatabase & {
+      /** The last one. @minimum 0 @maximum Number.MAX_SAFE_INTEGER */
+      generation: number
+    }
+    output: object
   }
 
   /** Between nodes: stores the last writes of a database now. */

@@ -34,6 +34,7 @@ import {
   answerFence,
   beginJob,
   checkUnreserved,
+  finishPurge,
   previewErasure,
   previewRestore,
   serveJob,
@@ -223,6 +224,7 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   // The history, and branches.
   history: timed(listHistory),
   purgeHistory: job,
+  finishPurge: timed(finishPurge),
   shipHistory: timed((node, context, { database, generation }) =>
     generation === undefined
       ? shipHistory(node, context, existing(node, context, database))

@@ -1,7 +1,6 @@
 import { compareCanonical, howToChange } from '@dbcluster/metadata'
 import { type DatabaseRecord, DbClusterError, formatSize, splitInternalName } from '@dbcluster/protocol'
 import { HIDDEN_TABLES, isRead, KEYS_TABLE, type StatementPlan, type TemporaryChange } from '@dbcluster/sql'
-import { isPurgeStep } from '@dbcluster/sql/internal'
 import { KeyRoom } from './key-room.js'
 
 /*
@@ -127,9 +126,7 @@ export const databaseFull = (
 
 const mayGrow = ({ plan }: Limited): boolean => !isRead(plan) && plan.verb !== 'PRAGMA' && plan.verb !== 'VACUUM'
 
-/** A purge completes a deletion, so it must work in a full database too. */
-const deletes = ({ plan }: Limited): boolean =>
-  plan.verb === 'DELETE' || plan.verb.startsWith('DROP') || isPurgeStep(plan.sql)
+const deletes = ({ plan }: Limited): boolean => plan.verb === 'DELETE' || plan.verb.startsWith('DROP')
 
 /** Returns the size that these statements must not exceed. Updates and deletes get more room than inserts, so they work in a full database. */
 const ceilingOf = (statements: readonly Limited[], { limitBytes, allowedBytes }: SizeLimit): number | undefined => {

@@ -143,9 +143,7 @@ const follow = async (follower: HistoryFollower, onPage: (page: HistoryPage) => 
   }
 }
 
-const WHAT_STAYS =
-  'Old values stay on the nodes: in the Raft logs of the replicas, and in replicas in quarantine (database.quarantine_retention). ' +
-  'They also stay in branches, and in the backups of earlier networks.'
+const WHAT_STAYS = 'Old values stay in branches, and in the backups of earlier networks.'
 
 const purge = async (line: BackupLine, name: string, { yes }: HistoryOptions): Promise<void> => {
   const { app, database } = await line.findName(name)
@@ -153,7 +151,7 @@ const purge = async (line: BackupLine, name: string, { yes }: HistoryOptions): P
     await confirmName(
       name,
       `This stores an image of what ${name} holds now, and deletes all its earlier backups and its whole history.\n` +
-        `No earlier state can be restored from the store afterwards.\n${WHAT_STAYS}\n`,
+        `No earlier state can be restored afterwards. Writes wait while the database is copied.\n${WHAT_STAYS}\n`,
     )
   }
   const operation = { op: 'purgeHistory', database } as const

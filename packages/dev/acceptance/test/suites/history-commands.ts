@@ -206,7 +206,7 @@ export const describeHistoryCommands = (of: () => TestCluster): void =>
           stderr: expect.stringMatching(/no database .*shpo/),
         })
         const refused = await run('db', 'history', 'purge', shop)
-        expect([refused.code, refused.stdout]).toEqual([1, expect.stringContaining('Raft logs')])
+        expect([refused.code, refused.stdout]).toEqual([1, expect.stringContaining('in branches')])
         expect(await dbcluster('db', 'history', shop, '--values')).toContain('secret')
         expect(await dbcluster('db', 'history', 'purge', shop, '--yes')).toMatch(
           /deleted [1-9]\d* backups? and [1-9]\d* segments?/,

@@ -46,6 +46,7 @@ export const sampleOperations = (
   checkBackups: { op: 'checkBackups', database },
   history: { op: 'history', database },
   purgeHistory: { op: 'purgeHistory', database },
+  finishPurge: { op: 'finishPurge', database, generation: 1 },
   shipHistory: { op: 'shipHistory', database },
   branch: { op: 'branch', database, as: 'branched' },
   fence: { op: 'fence', database, job: 'a'.repeat(32), clusterId: 'c'.repeat(32), step: 'release' },
