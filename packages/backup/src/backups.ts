@@ -66,8 +66,8 @@ export class Backups {
     this.#components = components
     this.#records = new KnownRecords(components)
     this.#knownStore = init.store instanceof KnownStore ? init.store : undefined
-    this.networks = new NetworkBackups(init.store, { own: () => components.network(), nowMs: components.nowMs })
-    const catalog = (): BackupCatalog => this.catalog()
+    const [own, catalog, { signal }] = [() => components.network(), () => this.catalog(), this.#ending]
+    this.networks = new NetworkBackups(init.store, { own, nowMs: components.nowMs, signal })
     this.#setBacks = new SetBacks({ ...components, catalog, onFound: (ended) => this.#recheck.afterSetBack(ended) })
     const shared = { catalog, setBacks: this.#setBacks, nowMs: () => components.nowMs() }
     this.#copier = new Copier(
@@ -77,14 +77,14 @@ export class Backups {
     this.#firstImages = new FirstImages({
       ...components,
       directory: init.directory,
-      signal: this.#ending.signal,
+      signal,
       save: (copy, signal) => this.#copier.saveFirst(copy, signal),
     })
     this.#history = createNodeHistory(init, components, {
       ...shared,
       // A copy of a store has its identity.
       storeName: () => `${this.#knownStore?.status?.ids[0]} ${init.store.place}`,
-      signal: this.#ending.signal,
+      signal,
       firstImageSettled: (database) => this.#firstImages.settled(database),
       retryFirstImages: () => this.#firstImages.retry(),
       takeImage: async (database, signal) =>

@@ -146,7 +146,7 @@ export const createNodeBackups = async (
   })
   const sleepers = new StoredSleepers(join(dataDir, 'backup-sleepers.json'), logger)
   await (isSameStore ? sleepers.load() : sleepers.clear())
-  return new Backups(
+  const backups = new Backups(
     {
       store: coordinator.level === undefined ? encrypted : known,
       intervalMs,
@@ -192,6 +192,8 @@ export const createNodeBackups = async (
       random: Math.random,
     },
   )
+  coordinator.onChanged?.(({ record }) => record && backups.networks.recent.onChange(record, peerId))
+  return backups
 }
 
 const subjectOfRemoved = ({ name, ...replica }: RemovedReplica, record: DatabaseRecord | undefined): Subject => ({

@@ -77,9 +77,22 @@ describe('an image', () => {
     if (state === 'asleep') net.sleep()
     await net.pass(2_000)
     net.database().settings = { read_only: true }
-    await net.pass(state === 'asleep' ? 60_000 : HOUR_MS)
+    await net.pass(state === 'asleep' ? 60_000 : 4_000)
     const last = await net.node().catalog().latest({ database: DATABASE, generation: 1 }, signal)
     expect(last?.record).toMatchObject({ settings: { read_only: true }, sqlite_version: '3.45.1' })
+  })
+
+  test('waits for the interval if settings change again and again', async () => {
+    const net = await writeAndTick()
+    for (let size = 1; size <= 15; size += 1) {
+      net.database().settings = { max_size: size }
+      await net.pass(4_000)
+    }
+    const catalog = net.node().catalog()
+    expect(await catalog.list(DATABASE, signal)).toHaveLength(10)
+    await net.pass(HOUR_MS)
+    const last = await catalog.latest({ database: DATABASE, generation: 1 }, signal)
+    expect(last?.record.settings).toEqual({ max_size: 15 })
   })
 
   test('on request is stored for an unchanged file only if the history has a gap', async () => {

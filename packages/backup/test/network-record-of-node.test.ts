@@ -1,12 +1,16 @@
+import { EventEmitter } from 'node:events'
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
+import { isDeepStrictEqual } from 'node:util'
 import type { KeyGrant, KeyRecord } from '@dbcluster/protocol'
 import { afterAll, expect, test } from '@jest/globals'
 import { createNodeBackups, type NodeBackupsComponents } from '../src/index.js'
 import { NetworkCatalog } from '../src/network/network-catalog.js'
 import { HOUR_MS, KEEP_MS, logger, NETWORK, signal } from './support/backup-node.js'
 
+const HASH = `sha256:${'0'.repeat(64)}`
 const dataDir = mkdtempSync(join(tmpdir(), 'dbcluster-record-'))
 afterAll(() => rmSync(dataDir, { recursive: true }))
 
@@ -37,6 +41,49 @@ test('the second node stores the record at once when the first is down, with the
   expect(await stored()).toEqual([])
   isFirstUp = false
   expect((await stored()).map(({ replaced }) => replaced)).toEqual([{ app_restored: 3 }])
+})
+
+test('a revocation and a deletion are in the store at once, and outlast a restart of their node', async () => {
+  const grant = { app: 'app', scope: 'read', mayCreate: false, createdAtMs: 1, createdBy: 'x' } as const
+  const key = { kind: 'key', id: 'k'.repeat(16), revoked: false, clock: {}, grant: { ...grant, hash: HASH } }
+  const decree = { generation: 1, replicationFactor: 1, foreignKeys: true, replicas: [] }
+  const records = ['app_gone', 'app_kept'].map((name) => ({ kind: 'database', name, decree, replicas: {} }))
+  const directory = mkdtempSync(join(dataDir, 'recent-'))
+  const start = async (networkId: string) => {
+    const changes = new EventEmitter()
+    const coordinator = {
+      roster: { networkId, members: [{ peerId: 'a' }] },
+      ...{ databases: () => records, record: () => undefined, nodes: () => [], keys: () => [key] },
+      onChanged: (listener: () => void) => changes.on('change', listener),
+    }
+    const components = { coordinator, removedReplicas: { list: () => [] }, peerId: 'a', logger }
+    const init = { dataDir, store: { directory }, intervalMs: HOUR_MS, keepMs: KEEP_MS }
+    const backups = await createNodeBackups(init, components as unknown as NodeBackupsComponents)
+    return { backups, change: (record: object) => changes.emit('change', { type: 'recordChanged', record }) }
+  }
+  const { backups: rebuilt } = await start('c'.repeat(32))
+  const untilFound = async (revoked: boolean, names: readonly string[]): Promise<void> => {
+    const found = async () => {
+      const { keys, databases } = (await rebuilt.networks.find(NETWORK, signal)).content
+      return [keys[0]?.revoked, databases.map(({ name }) => name)]
+    }
+    const untilMs = performance.now() + 3_000
+    while (!isDeepStrictEqual(await found(), [revoked, names]) && performance.now() < untilMs) await pause(10)
+    expect(await found()).toEqual([revoked, names])
+  }
+  const first = await start(NETWORK)
+  await first.backups.backUpDue()
+  first.change({ ...key, revoked: true })
+  await untilFound(true, ['app_gone', 'app_kept'])
+  await first.backups.stop()
+  const second = await start(NETWORK)
+  second.change({ ...records[0], established: true, deleted: true })
+  await untilFound(true, ['app_kept'])
+  // A later record lists the name again.
+  records.reverse()
+  await second.backups.networks.backUp(signal)
+  await untilFound(true, ['app_gone', 'app_kept'])
+  await second.backups.stop()
 })
 
 test('a node that starts takes from its keys what the record in the store has taken from them', async () => {

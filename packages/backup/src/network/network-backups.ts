@@ -3,13 +3,15 @@ import { BackupCatalog } from '../catalog/backup-catalog.js'
 import { folderOf } from '../catalog/backup-name.js'
 import { groupsOf } from '../catalog/copy-order.js'
 import type { Backup } from '../catalog/listing.js'
+import { SPREAD_MAX_MS } from '../catalog/set-backs.js'
 import type { LastBackup, Subject } from '../schedule/backup-plan.js'
 import { type BackupStore, foldersIn } from '../store/backup-store.js'
 import { runAhead } from '../store/fetch-ahead.js'
 import { unlessDamaged } from '../store/store-errors.js'
 import { NetworkCatalog, type SavedNetwork } from './network-catalog.js'
 import { digestOfContent, leastOf, type NetworkContent } from './network-record.js'
-import { withoutOutlived } from './outlived-keys.js'
+import { databaseOfKey, withoutOutlived } from './outlived-keys.js'
+import { type Recent, RecentChanges } from './recent-changes.js'
 
 /** The record lists all databases, so a large one is made less often: every 200 s for 100,000. */
 const PAUSE_PER_DATABASE_MS = 2
@@ -39,15 +41,25 @@ export interface FoundNetwork extends SavedNetwork {
   readonly content: NetworkContent
 }
 
+interface Components {
+  own(): OwnNetwork | undefined
+  nowMs(): number
+  /** Aborts when the node stops. @internal */
+  readonly signal?: AbortSignal
+}
+
 /** Keeps a record of the network in the store, and finds those of networks that are gone. */
 export class NetworkBackups {
   readonly #store: BackupStore
   readonly #catalog: NetworkCatalog
-  readonly #components: { own(): OwnNetwork | undefined; nowMs(): number }
+  readonly #components: Components
+  /** @internal */
+  readonly recent: RecentChanges
   #digested: Digested | undefined
   #hasComparedKeys = false
 
-  constructor(store: BackupStore, components: { own(): OwnNetwork | undefined; nowMs(): number }) {
+  constructor(store: BackupStore, components: Components) {
+    this.recent = new RecentChanges(store, components)
     this.#store = store
     this.#catalog = new NetworkCatalog(store)
     this.#components = components
@@ -93,6 +105,7 @@ export class NetworkBackups {
       await own.endKeys(stored.keys)
       break
     }
+    await own.endKeys((await this.recent.read(own.id, signal)).keys.map(({ record }) => record))
     this.#hasComparedKeys = true
   }
 
@@ -143,8 +156,13 @@ export class NetworkBackups {
     }
     const newest = records.at(-1) ?? { ...last, content: await this.#catalog.read(last, signal) }
     const all = records.map(({ content }) => content)
+    const recent = await this.recent.read(last.network, signal)
+    const versions = [
+      ...records.flatMap(({ content, takenAtMs }) => content.keys.map((record) => ({ record, at_ms: takenAtMs }))),
+      ...recent.keys,
+    ]
     const keys = groupsOf(
-      all.flatMap((content) => content.keys),
+      versions.sort((a, b) => a.at_ms - b.at_ms).map(({ record }) => record),
       ({ id }) => id,
     )
     const named = new Map(all.flatMap((content) => content.databases).map((one) => [one.name, one]))
@@ -157,10 +175,16 @@ export class NetworkBackups {
       const { replication_factor = 3, foreign_keys = true } = (await unlessDamaged(catalog.read(backup, signal))) ?? {}
       named.set(name, { name, replication_factor, foreign_keys })
     })
+    const deleted = await stillDeleted(recent.deleted, { catalog, newest, signal })
+    const least = keys
+      .map(leastOf)
+      .map((key) => (deleted.has(databaseOfKey(key) ?? '') ? { ...key, revoked: true } : key))
     const content = {
       nodes: newest.content.nodes,
-      databases: [...named.values()].filter(({ name }) => listed.has(name) || unended.has(name)),
-      keys: await withoutOutlived(keys.map(leastOf), { catalog, records, signal }),
+      databases: [...named.values()].filter(
+        ({ name }) => (listed.has(name) || unended.has(name)) && !deleted.has(name),
+      ),
+      keys: await withoutOutlived(least, { catalog, records, signal }),
     }
     return { ...newest, content }
   }
@@ -180,6 +204,25 @@ const withoutEnd = async (
     ended.set(database, Math.max(generation, ended.get(database) ?? 0))
   const unended = backups.filter((one) => one.generation > (ended.get(one.database) ?? 0))
   return new Map(unended.map((one) => [one.database, one]))
+}
+
+/** The names of these deletions, unless the store shows a later database. After a set-back of the disks, it may have the same generation. */
+const stillDeleted = async (
+  deletions: Recent['deleted'],
+  {
+    catalog,
+    newest,
+    signal,
+  }: { readonly catalog: BackupCatalog; readonly newest: FoundNetwork; readonly signal: AbortSignal },
+): Promise<ReadonlySet<string>> => {
+  const lasts = new Map(deletions.map((one) => [one.name, one]))
+  for (const { name } of newest.content.databases)
+    if (newest.takenAtMs > (lasts.get(name)?.at_ms ?? 0)) lasts.delete(name)
+  for (const { database, generation, takenAtMs, isFinal } of await catalog.list([...lasts.keys()], signal)) {
+    const { generation: ended = 0, at_ms = 0 } = lasts.get(database) ?? {}
+    if (generation > ended || (!isFinal && takenAtMs > at_ms + SPREAD_MAX_MS)) lasts.delete(database)
+  }
+  return new Set(lasts.keys())
 }
 
 /** For log lines: no database can have this name. */

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { canonicalText } from '@dbcluster/metadata'
-import { KeyRecordSchema } from '@dbcluster/protocol'
+import { databasesOfKey, type KeyRecord, KeyRecordSchema } from '@dbcluster/protocol'
 import { type Static, Type } from '@sinclair/typebox'
 
 /** Raised when an older version could not use what a newer one writes. */
@@ -37,6 +37,14 @@ export const digestOfContent = (content: NetworkContent): string =>
   createHash('sha256').update(canonicalText(content)).digest('hex').slice(0, 16)
 
 type StoredKey = NetworkContent['keys'][number]
+
+/** A key as the store has it. @param revoked whether it opens nothing */
+export const storedKeyOf = (key: KeyRecord, revoked = key.revoked): StoredKey => {
+  const { id, grant, without } = key
+  if (grant === undefined) return { id, revoked, ...(without && { without }) }
+  const left = databasesOfKey(grant, key)
+  return { id, revoked, grant: { ...grant, ...(left && { databases: left }) } }
+}
 
 /** Merges the versions of a key's record: the last key that had the record, with only the rights that all its versions give. */
 export const leastOf = (all: readonly [StoredKey, ...StoredKey[]]): StoredKey => {

@@ -23,11 +23,11 @@ interface Stored {
  * @throws DbClusterError `BACKUP_STORE_FAILED`
  */
 export const withoutOutlived = async (keys: Keys, { catalog, records, signal }: Stored): Promise<Keys> => {
-  const names = new Set(keys.flatMap((key) => nameOf(key) ?? []))
+  const names = new Set(keys.flatMap((key) => databaseOfKey(key) ?? []))
   const groups = groupsOf(await catalog.list([...names], signal), ({ database }) => database)
   const lasts = new Map(groups.map((backups) => [backups[0].database, lastGenerationOf(backups)]))
   const abouts = new Map<string, BackupRecord>()
-  const withIds = new Set(keys.flatMap((key) => (key.grant?.lifeId && nameOf(key)) ?? []))
+  const withIds = new Set(keys.flatMap((key) => (key.grant?.lifeId && databaseOfKey(key)) ?? []))
   await runAhead(withIds, async (name) => {
     for (const backup of lasts.get(name)?.toReversed() ?? []) {
       const about = await unlessDamaged(catalog.read(backup, signal))
@@ -40,7 +40,7 @@ export const withoutOutlived = async (keys: Keys, { catalog, records, signal }: 
       replaced === undefined ? record.takenAtMs > takenAtMs : (replaced[database] ?? 0) >= generation,
     )
   return keys.map((key) => {
-    const [name, { life = 0, lifeId }] = [nameOf(key) ?? '', key.grant ?? {}]
+    const [name, { life = 0, lifeId }] = [databaseOfKey(key) ?? '', key.grant ?? {}]
     const [last, about] = [lasts.get(name)?.[0], abouts.get(name)]
     if (last === undefined) return key
     const storedId = last.generation === life ? about?.cluster_id : about?.life_id
@@ -53,7 +53,7 @@ export const withoutOutlived = async (keys: Keys, { catalog, records, signal }: 
 }
 
 /** The database with which a valid key ends. */
-const nameOf = ({ grant, revoked }: Keys[number]): string | undefined => {
+export const databaseOfKey = ({ grant, revoked }: Keys[number]): string | undefined => {
   const database = grant?.databases?.[0]
   return revoked || grant?.life === undefined || database === undefined ? undefined : internalName(grant.app, database)
 }

@@ -1,6 +1,5 @@
 import {
   type DatabaseRecord,
-  databasesOfKey,
   hasKeyEnded,
   type KeyRecord,
   lifeOf,
@@ -8,7 +7,7 @@ import {
   type Roster,
 } from '@dbcluster/protocol'
 import type { OwnNetwork } from './network-backups.js'
-import type { NetworkContent } from './network-record.js'
+import { type NetworkContent, storedKeyOf } from './network-record.js'
 import { changesOfReturnedKeys, type KeyChange } from './returned-keys.js'
 
 /** The metadata from which the record of a network is made. */
@@ -68,12 +67,11 @@ const contentOf = (coordinator: NetworkRecords, { members }: Roster): NetworkCon
     replication_factor: placement?.replicationFactor ?? decree.replicationFactor,
     foreign_keys: decree.foreignKeys,
   }))
-  const keys = coordinator.keys().map((key) => {
-    const { id, grant, without } = key
-    const revoked = hasKeyEnded(key, (name) => coordinator.record(name))
-    if (grant === undefined) return { id, revoked, ...(without && { without }) }
-    const left = databasesOfKey(grant, key)
-    return { id, revoked, grant: { ...grant, ...(left && { databases: left }) } }
-  })
+  const keys = coordinator.keys().map((key) =>
+    storedKeyOf(
+      key,
+      hasKeyEnded(key, (name) => coordinator.record(name)),
+    ),
+  )
   return { nodes, databases, keys, replaced }
 }

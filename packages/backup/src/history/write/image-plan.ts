@@ -13,6 +13,12 @@ const BYTES_MIN = 16 * 1024 * 1024
 /** Or after so many segments without a write. A database that only wakes for reads leaves one each time, and only an image lets them expire. */
 const SILENT_SEGMENTS_MAX = 1_000
 
+/** New settings make an image due at once, unless the database has had this many images in this time. */
+export const FREQUENT = { images: 10, withinMs: 3_600_000 } as const
+
+/** The newest image, as this node has found it. Reports to other nodes have only the fields of {@link StoredImage}. */
+export type SurveyedImage = StoredImage & { readonly isFrequent?: boolean }
+
 /** The growth of a history without segments. */
 export const NO_GROWTH: HistoryGrowth = { writes: 0, bytes: 0, silentSegments: 0, firstWriteMs: 0 }
 
@@ -40,7 +46,7 @@ export const digestOfSettings = (settings: SettingValues | undefined): string =>
 
 /** What decides, beside the database, when an image is due. */
 export interface ImageRules {
-  /** A change of an awake database's settings makes an image due, but only so long after the last one. */
+  /** If an awake database gets images frequently, new settings wait so long after the last one. */
   readonly settingsIntervalMs: number
   readonly source: { readonly sqliteVersion: string }
   nowMs(): number
@@ -48,7 +54,7 @@ export interface ImageRules {
 
 /** When the next image of a database is due. `Infinity`: not before the next write. */
 export const imageDueMs = (
-  image: StoredImage | undefined,
+  image: SurveyedImage | undefined,
   { rest, settings, damagedAtMs = -1 }: Pick<Subject, 'rest' | 'settings' | 'damagedAtMs'>,
   { source, settingsIntervalMs, nowMs }: ImageRules,
 ): number => {
@@ -66,7 +72,10 @@ export const imageDueMs = (
   const { emptyUntilMs = sinceMs + IMAGE_AFTER_MS } = image
   const byWriteMs = writes === 0 ? Number.POSITIVE_INFINITY : Math.max(firstWriteMs, emptyUntilMs)
   if (image.settings === digestOfSettings(settings)) return byWriteMs
-  return Math.min(byWriteMs, isAwake ? Math.max(nowMs(), image.takenAtMs + settingsIntervalMs) : nowMs())
+  return Math.min(
+    byWriteMs,
+    isAwake && image.isFrequent ? Math.max(nowMs(), image.takenAtMs + settingsIntervalMs) : nowMs(),
+  )
 }
 
 /** Whether that time has come. */

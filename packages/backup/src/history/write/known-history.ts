@@ -5,7 +5,7 @@ import type { Subject } from '../../schedule/backup-plan.js'
 import type { SegmentRange, Timeline } from '../segment-name.js'
 import { timelineOf, type WriterContext } from './context.js'
 import { checkContinuity, type Testimony } from './continuity.js'
-import { addGrowth, growthOf, NO_GROWTH } from './image-plan.js'
+import { addGrowth, growthOf, NO_GROWTH, type SurveyedImage } from './image-plan.js'
 import { lacksEntries, type ReplicaLog } from './replica-log.js'
 import { findStoredEnd, type StoredEnd } from './stored-end.js'
 
@@ -165,7 +165,7 @@ export class KnownHistory {
     if (this.#cursor === undefined || this.#recovery === undefined) return undefined
     const { scanned: _, ...end } = this.#cursor
     const { clusterId } = this.subject
-    return { clusterId, recovery: this.#recovery, ...end, ...(this.#image && { image: this.#image }) }
+    return { clusterId, recovery: this.#recovery, ...end, ...(this.#image && { image: toReported(this.#image) }) }
   }
 
   /** Takes the report of another node. A late or repeated report changes nothing. */
@@ -199,3 +199,5 @@ export class KnownHistory {
     if (isCurrent(this.subject)) source.logs.hold(this.subject.database, afterIndex)
   }
 }
+
+const toReported = ({ isFrequent: _, ...image }: SurveyedImage): StoredImage => image

@@ -1,5 +1,5 @@
 import { backoffMs } from '@dbcluster/base/portable'
-import type { HistoryGrowth, StoredImage } from '@dbcluster/protocol'
+import type { HistoryGrowth } from '@dbcluster/protocol'
 import { hasItsSize } from '../../catalog/backup-catalog.js'
 import type { Subject } from '../../schedule/backup-plan.js'
 import { unlessDamaged } from '../../store/store-errors.js'
@@ -7,7 +7,15 @@ import type { HistoryStore } from '../history-store.js'
 import { sizeOf } from '../segment.js'
 import type { SegmentName, Timeline } from '../segment-name.js'
 import { timelineOf, type WriterContext, wholeHistoryOf } from './context.js'
-import { addGrowth, digestOfSettings, growthOf, IMAGE_AFTER_MS, NO_GROWTH } from './image-plan.js'
+import {
+  addGrowth,
+  digestOfSettings,
+  FREQUENT,
+  growthOf,
+  IMAGE_AFTER_MS,
+  NO_GROWTH,
+  type SurveyedImage,
+} from './image-plan.js'
 import { imagesOf } from './stored-end.js'
 
 /** A replica, and how far the store must have its history. */
@@ -26,7 +34,7 @@ export const survey = async (
   context: WriterContext,
   { subject, recovery, index }: Surveyed,
   signal: AbortSignal,
-): Promise<StoredImage | undefined> => {
+): Promise<SurveyedImage | undefined> => {
   const catalog = context.catalog()
   const timeline = timelineOf(catalog, subject, recovery)
   const images = imagesOf(await catalog.list(subject.database, signal), timeline)
@@ -41,11 +49,13 @@ export const survey = async (
     (await growthAfter(await wholeHistoryOf(context, timeline, signal), range, signal))
   if (growth === undefined) return undefined
   const { id, takenAtMs, note } = newest.backup
+  const lately = backups.filter((one) => one.takenAtMs > takenAtMs - FREQUENT.withinMs)
   // Lists and restores skip a generation whose backups have no table. The pause grows in case that all writes fail.
   const pauseMs = backoffMs(images.length - 1, { firstMs: context.intervalMs, maxMs: IMAGE_AFTER_MS })
   return {
     ...{ id, takenAtMs, growth, fileBytes: record.bytes, settings: digestOfSettings(record.settings) },
     ...(record.sqlite_version !== undefined && { sqliteVersion: record.sqlite_version }),
+    ...(lately.length >= FREQUENT.images && { isFrequent: true }),
     ...(note?.isEmpty === true && { emptyUntilMs: takenAtMs + pauseMs }),
   }
 }
