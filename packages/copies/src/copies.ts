@@ -28,8 +28,8 @@ export interface Copies {
   /**
    * Copies a database as it is at one moment, while its rqlited goes on writing, or has stopped.
    * @param from path of `db.sqlite`
-   * @param options `betweenRequests`: while a batch is applied, the copy waits up to 3 s for its end. `asImage`: the copy keeps the
-   * data version and the WAL mode, so that later entries of the log can be replayed on it
+   * @param options `betweenRequests`: while a batch is applied, the copy waits up to 3 s for its end, and then leaves it out.
+   * `asImage`: the copy keeps the data version and the WAL mode, so that later entries of the log can be replayed on it
    * @throws DbClusterError `DISK_FULL`; the signal's reason
    */
   copyDatabase(

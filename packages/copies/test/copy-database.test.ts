@@ -94,9 +94,9 @@ describe('a copy between requests', () => {
     writer.close()
   })
 
-  it('has every commit of a request that never ends', async () => {
+  it('has no part of a batch that takes long', async () => {
     const writer = begin()
-    writer.exec('INSERT INTO t VALUES (1)')
+    writer.exec('INSERT INTO t VALUES (1); PRAGMA application_id = 2; INSERT INTO t VALUES (2)')
     utimesSync(workshop.path('live.sqlite-wal'), 0, 0)
     expect(await copiedRows('copy')).toBe(1)
     writer.close()

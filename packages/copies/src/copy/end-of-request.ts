@@ -15,9 +15,9 @@ interface Commit {
 }
 
 /**
- * How many bytes of a write-ahead log hold all that is committed now, and only whole requests. SQLite commits each statement of a batch
+ * How many bytes of a write-ahead log hold all requests that have ended, and no part of another. SQLite commits each statement of a batch
  * by itself. The last statement of every request with writes changes the data version, which is the file's application id. So if the
- * last commit has not changed it, this waits for the commit that does. After 3 s it takes the log as it is: it never leaves a commit out.
+ * last commit has not changed it, this waits for the commit that does. After 3 s it leaves the request out, which is not acknowledged yet.
  * @param log descriptor of the log
  * @param file descriptor of the database
  */
@@ -28,10 +28,14 @@ export const endOfRequest = (log: number, file: number): number => {
     endsRequest: true,
   }
   let last: Commit = start
-  for (const commit of commitsAfter(log, start)) last = commit
+  let wholeEnd = start.end
+  for (const commit of commitsAfter(log, start)) {
+    last = commit
+    if (commit.endsRequest) wholeEnd = commit.end
+  }
   const untilMs = Math.min(Date.now(), fstatSync(log).mtimeMs) + WAIT_MAX_MS
   while (!last.endsRequest) {
-    if (Date.now() > untilMs) return fstatSync(log).size
+    if (Date.now() > untilMs) return wholeEnd
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, POLL_MS)
     for (const commit of commitsAfter(log, last)) {
       last = commit
