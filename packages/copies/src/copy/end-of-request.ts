@@ -28,7 +28,7 @@ export const endOfRequest = (log: number, file: number): number => {
     endsRequest: true,
   }
   let last: Commit = start
-  let wholeEnd = start.end
+  let wholeEnd: number = start.end
   for (const commit of commitsAfter(log, start)) {
     last = commit
     if (commit.endsRequest) wholeEnd = commit.end
