@@ -12,3 +12,7 @@ export const clockOf = (components: { readonly clock?: BackupClock | undefined; 
     timesOf: (machineMs) => (machineMs <= components.nowMs() + CLOCK_TOLERANCE_MS ? [machineMs] : []),
     settled: async () => undefined,
   }
+
+/** For the record of a backup that is dated now: how early it may truly be, if the time of the network is a guess. */
+export const doubtOf = (clock: BackupClock): { readonly not_before_ms?: number } =>
+  clock.doubtMs() > 0 ? { not_before_ms: clock.nowMs() - clock.doubtMs() } : {}

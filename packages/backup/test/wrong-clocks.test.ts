@@ -118,6 +118,22 @@ describe.each([
   })
 })
 
+test('a restore says that a replacement may have happened, if a guessed time has dated it', async () => {
+  const { net } = world
+  const before = write()
+  await net.pass(5_000)
+  startTwo(0, HOUR_MS)
+  await net.pass(5_000)
+  await net.replace(7)
+  await net.pass(5_000)
+  const atMs = net.nowMs
+  net.start(2)
+  shift(0, 0)
+  for (const _ of [1, 2]) await net.pass(2 * HOUR_MS)
+  expect((await net.restore(atMs))?.notes.join()).toContain('a wrong clock')
+  expect(await net.restore(before.atMs)).toMatchObject({ content: before.content, notes: [] })
+})
+
 test('a write that a slow clock has dated before any node knew the time is not restored too early', async () => {
   const { net } = world
   write()

@@ -31,6 +31,8 @@ export const BackupRecordSchema = Type.Object({
   earlier_end_ms: Type.Optional(Type.Integer()),
   /** RFC 3339. */
   taken_at: Type.String(),
+  /** The earliest time that `taken_at` can stand for. Absent: the network knew its time, or a version up to 0.6.0 wrote the record. */
+  not_before_ms: Type.Optional(Type.Number()),
   /** The awake period after which the database slept when it was copied; absent: it was awake, or had never been. */
   asleep_since_run: Type.Optional(Type.Integer({ minimum: 1 })),
   replication_factor: Type.Integer({ minimum: 1 }),
@@ -59,6 +61,8 @@ interface InternalFields {
   life_id?: string
   /** @internal */
   earlier_end_ms?: number
+  /** @internal */
+  not_before_ms?: number
   /** @internal */
   last_write?: LastWrite
   /** @internal */

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type CopyPosition, DbClusterError } from '@dbcluster/protocol'
 import { SET_BACK_STEP, setBacksOf } from '@dbcluster/protocol/internal'
-import { clockOf } from '../backup-clock.js'
+import { clockOf, doubtOf } from '../backup-clock.js'
 import type { BackupsComponents, WantedCopy } from '../backups-components.js'
 import type { BackupCatalog, SavedBackup } from '../catalog/backup-catalog.js'
 import type { AboutCopy, BackupRecord } from '../catalog/backup-record.js'
@@ -108,7 +108,7 @@ export class Copier {
     const history = endedCluster === undefined ? this.#components.history() : undefined
     const clock = clockOf(this.#components)
     await clock.settled()
-    const nowMs = clock.nowMs()
+    const [nowMs, doubt] = [clock.nowMs(), doubtOf(clock)]
     const file = join(this.#config.directory, `${database}.${randomBytes(4).toString('hex')}.sqlite`)
     try {
       // A copy that is made after the listing cannot be behind it, unless the disks were set back.
@@ -130,6 +130,7 @@ export class Copier {
       const lastWrite = isImage && copied.position && (await history.lastWriteUpTo(database, copied.position, signal))
       const about = {
         ...known,
+        ...(endedAtMs === undefined && doubt),
         ...(lastWrite && { last_write: lastWrite }),
         ...(dataVersion !== undefined && { data_version: dataVersion }),
       }

@@ -1,6 +1,8 @@
 import type { HistoryGap, HistoryPage, HistoryRecord } from '@dbcluster/protocol'
 import { SET_BACK_STEP } from '@dbcluster/protocol/internal'
 import type { Backup } from '../../catalog/listing.js'
+import { readRecord } from '../../catalog/read-record.js'
+import { unlessDamaged } from '../../store/store-errors.js'
 import type { HistoryStore } from '../history-store.js'
 import type { PackStore } from '../packs/pack-store.js'
 import { openWholeHistory } from '../packs/whole-history.js'
@@ -59,7 +61,9 @@ export class HistoryReader {
     const backups = init.copies.flatMap(({ stored }) => stored ?? [])
     const { store, timelines } = await this.#open(init.database, backups, signal)
     const keptSinceMs = nowMs - this.#init.keepMs
-    const planning = { ...init, store, signal, backups, timelines, nowMs, keptSinceMs }
+    const earliestMsOf = async (backup: Backup): Promise<number> =>
+      (await unlessDamaged(readRecord(this.#packs.store, backup, signal)))?.not_before_ms ?? backup.takenAtMs
+    const planning = { ...init, store, signal, backups, timelines, nowMs, keptSinceMs, earliestMsOf }
     return init.before === undefined ? planAt(planning) : planBefore(planning, init.before)
   }
 

@@ -42,7 +42,8 @@ export const beforeFirstCopy = async (planning: Planning, search: Search): Promi
     `a wrong clock may have dated the beginning of generation ${copy.info.generation}, so the name may have belonged to another generation at that time`,
   ]
   if (start === undefined) {
-    const mayHaveBegun = notBeforeMs <= atMs || !isPast(takenAtMs(copy))
+    const datedMs = copy.stored === undefined ? takenAtMs(copy) : await planning.earliestMsOf(copy.stored)
+    const mayHaveBegun = Math.min(notBeforeMs, datedMs) <= atMs || !isPast(takenAtMs(copy))
     return { notes: mayHaveBegun && (await servedUntilMs(planning, previous)) < atMs ? notes : [] }
   }
   // A generation cannot begin before its predecessor ends. But a node that was away dates the last copy too late.

@@ -55,6 +55,8 @@ export interface Planning extends RestoreInit {
   readonly nowMs: number
   /** Segments before this time may have expired. */
   readonly keptSinceMs: number
+  /** The earliest time that the date of a backup can stand for. */
+  earliestMsOf(backup: Backup): Promise<number>
 }
 
 /** Where a replay can begin: at an image, or at index 0 with an empty database. */

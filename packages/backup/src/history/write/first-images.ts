@@ -2,6 +2,7 @@ import { constants, copyFile, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { toDbClusterError } from '@dbcluster/protocol'
+import { clockOf, doubtOf } from '../../backup-clock.js'
 import type { BackupsComponents } from '../../backups-components.js'
 import type { Copy } from '../../catalog/copy.js'
 import { Attempts } from '../../schedule/attempts.js'
@@ -36,7 +37,7 @@ export type MakeDatabase<T> = (onBegun: () => void) => Promise<T>
 
 /** What first images are made with. */
 export interface FirstImagesComponents
-  extends Pick<BackupsComponents, 'aboutSeeded' | 'checkRoom' | 'logger' | 'nowMs'> {
+  extends Pick<BackupsComponents, 'aboutSeeded' | 'checkRoom' | 'clock' | 'logger' | 'nowMs'> {
   /** For copies on their way. Those that wait for the store are in a directory beside it. */
   readonly directory: string
   /** Fires when the node stops. */
@@ -121,13 +122,13 @@ export class FirstImages {
 
   async #store({ database, seed, file }: Seed, made: Promise<unknown>): Promise<void> {
     const { aboutSeeded, nowMs } = this.#components
-    const takenAtMs = nowMs()
+    const [takenAtMs, doubt] = [nowMs(), doubtOf(clockOf(this.#components))]
     try {
       // A restore gives the database its settings last.
       await made.catch(() => undefined)
       const about = aboutSeeded?.(database, seed)
       if (about === undefined) return
-      const image = { file, about, takenAtMs }
+      const image = { file, about: { ...about, ...doubt }, takenAtMs }
       if (this.#storing.size > STORING_MAX && (await this.#waiting.add(image, seed))) return
       await this.#save(image).catch(async (error: unknown) => {
         if (!this.#mayPass(error) || !(await this.#waiting.add(image, seed))) throw error
