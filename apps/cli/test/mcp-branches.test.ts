@@ -8,8 +8,12 @@ test("the original's name never leads a conversation to the branch of another", 
   const originals = new Map<string, string>()
   const used: string[] = []
   const call = {
-    job: async ({ database, as }: Record<'database' | 'as', string>) => void originals.set(as, database),
+    job: async ({ database, as, expiresAtMs }: Record<'database' | 'as' | 'expiresAtMs', string>) => {
+      expect(expiresAtMs).toBeLessThan(120_000)
+      originals.set(as, database)
+    },
     ask: async ({ op, database }: Record<'op' | 'database', string>) => {
+      if (op === 'whoami') return { time: new Date(0).toISOString() }
       if (op === 'list') return { databases: [...originals.keys()] }
       if (op === 'settings') return { labels: { branch_of: originals.get(database) } }
       used.push(database)

@@ -62,6 +62,12 @@ export class Session {
     storage.clear()
   }
 
+  /** The time of the network, from which durations count. The browser's clock may be wrong. */
+  async nowMs(): Promise<number> {
+    const { time } = await this.call<'whoami'>({ op: 'whoami' })
+    return time === undefined ? Date.now() : Date.parse(time)
+  }
+
   /** Whether the credential may change rows. */
   get mayWrite(): boolean {
     return this.who.scope !== 'read'

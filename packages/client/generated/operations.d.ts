@@ -1270,6 +1270,8 @@ export interface WhoamiResult {
   /** @deprecated Use `mayCreate`. */ readonly may_create: boolean
   /** Whether the caller is an operator. An operator has the cluster key. */
   readonly operator: boolean
+  /** RFC 3339: the time of the network. Count durations from it, because your own clock may be wrong. Nodes before 0.7.0 omit it. */
+  readonly time?: string
   /** Present for a narrow token, which only reads and writes rows. */
   readonly rowsOnly?: true
   /** @deprecated Use `rowsOnly`. */ readonly rows_only?: true

@@ -502,6 +502,7 @@ const WhoamiResult = {
   databases: { type: ["array", "null"], items: { type: "string" }, description: "The databases that the credential may access. Null means all databases of the app." },
   may_create: { type: "boolean" },
   operator: { type: "boolean", description: "Whether the caller is an operator. An operator has the cluster key." },
+  time: { type: "string", format: "date-time", description: "RFC 3339: the time of the network. Count durations from it, because your own clock may be wrong. Nodes before 0.7.0 omit it." },
   rows_only: { type: "boolean", const: true, description: "Present for a narrow token, which only reads and writes rows." },
   tables: { type: "array", items: { type: "string" }, description: "The only tables that a narrow token may use, in lower case." },
 }

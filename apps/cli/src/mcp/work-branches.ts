@@ -1,6 +1,7 @@
 import { createHmac, randomBytes } from 'node:crypto'
 import type { OperationOf } from '@dbcluster/client'
 import { DbClusterError, type SettingsResult, timeLimitMs, toDbClusterError } from '@dbcluster/protocol'
+import { askTimeMs } from '../connection/network-time.js'
 import type { Call } from './call.js'
 
 const NAME_MAX_CHARS = 64
@@ -68,7 +69,7 @@ export class WorkBranches {
   async #make(call: Call, original: string, moment: Moment): Promise<WorkBranch> {
     await this.#checkRoom(call)
     const name = this.#nameOf(randomBytes(4).toString('hex'), original)
-    const expiresAtMs = Date.now() + this.#init.lifeMs
+    const expiresAtMs = (await askTimeMs(call.ask)) + this.#init.lifeMs
     await call.job({ ...moment, op: 'branch', database: original, as: name, expiresAtMs })
     // A past moment may belong to an earlier database of that name.
     const isPast = Object.keys(moment).length > 0
@@ -104,7 +105,7 @@ export class WorkBranches {
   async #originalOf(call: Call, name: string): Promise<string | undefined> {
     const { labels, expires_at } = (await settingsOf(call, name)) ?? {}
     const marginMs = Math.min(timeLimitMs('transaction'), this.#init.lifeMs / 10)
-    if (expires_at && Date.parse(expires_at) <= Date.now() + marginMs) return undefined
+    if (expires_at && Date.parse(expires_at) <= (await askTimeMs(call.ask)) + marginMs) return undefined
     return labels?.branch_of !== undefined && this.#isOwn(name, labels.branch_of) ? labels.branch_of : undefined
   }
 }

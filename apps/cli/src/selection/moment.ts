@@ -2,11 +2,13 @@ import { DbClusterError, type Moment, parsePosition } from '@dbcluster/protocol'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import type { BackupLine } from '../connection/backup-line.js'
 import type { DatabaseName } from '../connection/database-name.js'
-import { timeOption } from '../terminal/time-options.js'
+import type { AskNetwork } from '../connection/key-connection.js'
+import { resolveTime } from '../connection/network-time.js'
+import { type GivenTime, timeOption } from '../terminal/time-options.js'
 
 /** The command-line options that select a past state of a database. */
 export interface MomentOptions {
-  readonly at?: number | undefined
+  readonly at?: GivenTime | undefined
   readonly before?: string | undefined
 }
 
@@ -28,10 +30,10 @@ export const momentOptions = (command: Command, otherwise: string): Command =>
     )
 
 /** Converts `--at` and `--before` into the fields of an operation. */
-export const momentOf = ({ at, before }: MomentOptions): Moment => ({
-  ...(at !== undefined && { atMs: at }),
-  ...(before !== undefined && { before }),
-})
+export const momentOf = async (ask: AskNetwork, { at, before }: MomentOptions): Promise<Moment> => {
+  const atMs = await resolveTime(ask, at)
+  return { ...(atMs !== undefined && { atMs }), ...(before !== undefined && { before }) }
+}
 
 /** Strips the app prefix: `myapp_users` becomes `users`. The app must be `source.app`. @throws DbClusterError `INVALID_NAME`, `INVALID_REQUEST` */
 export const findTarget = async (line: BackupLine, given: string, source: DatabaseName): Promise<string> => {

@@ -8,6 +8,9 @@ interface TypedTime {
   readonly isGuessed: boolean
 }
 
+/** The value of a time option: milliseconds since 1970, or a duration that was counted from this machine's clock. */
+export type GivenTime = number | { readonly byOwnClockMs: number }
+
 const DAY_MS = 86_400_000
 /** The latest time that RFC 3339 can express: the end of the year 9999. */
 const LAST_MS = 253_402_300_799_999
@@ -26,6 +29,8 @@ const readDuration = (text: string): number | undefined => {
   return restMs === undefined ? undefined : Number(days ?? 0) * DAY_MS + restMs
 }
 
+const readDistance = (text: string): number | undefined => (text === 'now' ? 0 : readDuration(text))
+
 /** Parses the value of an option as a positive duration, and returns it in milliseconds. */
 export const durationOption = (text: string): number => {
   const ms = readDuration(text)
@@ -39,7 +44,7 @@ export const durationOption = (text: string): number => {
  * @throws InvalidArgumentError
  */
 export const readTime = (text: string, nowMs: number, direction: 1 | -1): TypedTime => {
-  const durationMs = text === 'now' ? 0 : readDuration(text)
+  const durationMs = readDistance(text)
   const time = durationMs === undefined ? readDate(text) : { ms: nowMs + direction * durationMs, isGuessed: false }
   if (time !== undefined && time.ms >= 0 && time.ms <= LAST_MS) return time
   throw new InvalidArgumentError(
@@ -64,10 +69,10 @@ const readDate = (text: string): TypedTime | undefined => {
   return { ms: exists ? Date.parse(text) : Number.NaN, isGuessed: true }
 }
 
-/** Creates an option that parses a time into milliseconds since 1970. For ambiguous input, the assumed time is printed on standard error. */
+/** Creates an option that parses a {@link GivenTime}. For ambiguous input, the assumed time is printed on standard error. */
 export const timeOption = (flags: string, description: string, direction: 1 | -1 = -1): Option => {
   const option = new Option(flags, description)
-  return option.argParser((text) => {
+  return option.argParser((text): GivenTime => {
     const { ms, isGuessed } = readTime(text, Date.now(), direction)
     if (isGuessed) {
       const time = new Date(ms).toISOString()
@@ -75,6 +80,6 @@ export const timeOption = (flags: string, description: string, direction: 1 | -1
         `${option.long} ${JSON.stringify(text)} is read as ${time}. To be exact, write it in this form, with Z or an offset such as +01:00.\n`,
       )
     }
-    return ms
+    return readDistance(text) === undefined ? ms : { byOwnClockMs: ms }
   })
 }

@@ -58,7 +58,7 @@ export const CreateKeyDialog = ({ of, onClose }: CreateKeyProps): JSX.Element =>
       ...(operator && { app: checkAppName(app.trim()) }),
       ...(name.trim() !== '' && { name: name.trim() }),
       ...(databases && (onlyOne !== undefined && ends ? { endsWith: onlyOne } : { databases })),
-      ...(days !== 'never' && { expiresAtMs: Date.now() + Number(days) * DAY_MS }),
+      ...(days !== 'never' && { expiresAtMs: (await session.nowMs()) + Number(days) * DAY_MS }),
     })
     setMade(`dbc_${key.id}_${secret}`)
   }

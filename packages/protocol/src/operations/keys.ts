@@ -158,6 +158,8 @@ export interface WhoamiResult {
   readonly may_create: boolean
   /** Whether the caller is an operator. An operator has the cluster key. */
   readonly operator: boolean
+  /** RFC 3339: the time of the network. Count durations from it, because your own clock may be wrong. Nodes before 0.7.0 omit it. */
+  readonly time?: Timestamp
   /** Present for a narrow token, which only reads and writes rows. */
   readonly rows_only?: true
   /** The only tables that a narrow token may use, in lower case. */

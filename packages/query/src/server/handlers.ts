@@ -235,7 +235,7 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   fence: timed(answerFence),
 
   // Credentials.
-  whoami: timed((_node, { principal }) => whoami(principal)),
+  whoami: timed((node, { principal }) => ({ ...whoami(principal), time: new Date(node.nowMs()).toISOString() })),
   createKey: timed<'createKey'>(keys),
   createToken: timed(createToken),
   listKeys: timed<'listKeys'>(keys),

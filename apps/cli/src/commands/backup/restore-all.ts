@@ -10,11 +10,12 @@ import {
   toDbClusterError,
 } from '@dbcluster/protocol'
 import { stepsOver } from '../../connection/follow-job.js'
+import { resolveTime } from '../../connection/network-time.js'
 import type { OperatorLine } from '../../connection/operator-line.js'
-import { momentOf } from '../../selection/moment.js'
 import { describeRestored } from '../../terminal/describe-restored.js'
 import { printNotes } from '../../terminal/import-report.js'
 import { ProgressLine } from '../../terminal/progress-line.js'
+import type { GivenTime } from '../../terminal/time-options.js'
 import { formatCount } from '../../terminal/units.js'
 import { untilInterrupted } from '../../terminal/until-interrupted.js'
 import { RestoreQueue } from './restore-queue.js'
@@ -31,7 +32,7 @@ export interface RestoreAllOptions {
   /** The id of the network to restore. It is needed if the store has backups of several networks. */
   readonly network?: string
   /** The time to restore to, in milliseconds since 1970. @default the last state of each database */
-  readonly at?: number
+  readonly at?: GivenTime
 }
 
 type Database = RestoredNetwork['databases'][number]
@@ -51,12 +52,16 @@ type Failures = Record<'missing' | 'taken', string[]>
  * The databases sleep until their first writes. It is safe to run the command again: it skips the databases that are already restored.
  * @returns whether every database has been restored from its backup
  */
-export const restoreAll = async ({ ask }: OperatorLine, { network, at }: RestoreAllOptions): Promise<boolean> => {
+export const restoreAll = async (
+  { ask }: OperatorLine,
+  { network, at: given }: RestoreAllOptions,
+): Promise<boolean> => {
+  const at = await resolveTime(ask, given)
   // List the running restores before `restoreNetwork` lists the finished ones. Otherwise a restore that ends in between would be in neither list.
   const running = await runningRestores(ask)
   const found = await ask({ op: 'restoreNetwork', ...(network === undefined ? {} : { network }) })
   printStart(found, at)
-  const source = { network: found.network, ...momentOf({ at }) }
+  const source = { network: found.network, ...(at !== undefined && { atMs: at }) }
   const { missing, taken } = await untilInterrupted((signal) =>
     restoreEach(found.databases, { ask, source, running, signal }),
   )

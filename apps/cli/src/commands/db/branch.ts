@@ -2,14 +2,15 @@ import type { Command } from 'commander'
 import { withBackups } from '../../connection/backup-line.js'
 import { showJob } from '../../connection/follow-job.js'
 import type { AppOptions, ProcessInit } from '../../connection/key-connection.js'
+import { resolveTime } from '../../connection/network-time.js'
 import { findTarget, type MomentOptions, momentOf, momentOptions } from '../../selection/moment.js'
 import { describeRestored } from '../../terminal/describe-restored.js'
 import { APP_KEY, databaseOptions, listOption, noWakeOption } from '../../terminal/options.js'
-import { timeOption } from '../../terminal/time-options.js'
+import { type GivenTime, timeOption } from '../../terminal/time-options.js'
 import { readPairs, withTexts } from './set.js'
 
 interface BranchOptions extends AppOptions, MomentOptions {
-  readonly expires?: number
+  readonly expires?: GivenTime
   readonly wake: boolean
   readonly label?: readonly string[]
 }
@@ -34,14 +35,15 @@ export const addBranchCommand = (db: Command, init: ProcessInit): void => {
     .option('--label <key=text>', 'a label of the branch; repeat it for several', listOption)
     .addOption(noWakeOption())
     .addHelpText('after', HELP)
-    .action((name: string, branch: string, { expires, label, wake, ...options }: BranchOptions) =>
+    .action((name: string, branch: string, { expires: given, label, wake, ...options }: BranchOptions) =>
       withBackups({ ...init, ...options, needs: APP_KEY }, async (line) => {
         const from = await line.findName(name)
+        const expires = await resolveTime(line.ask, given)
         const operation = {
           op: 'branch',
           database: from.database,
           as: await findTarget(line, branch, from),
-          ...momentOf(options),
+          ...(await momentOf(line.ask, options)),
           ...(expires !== undefined && { expiresAtMs: expires }),
           ...(!wake && { wake }),
           ...(label && { labels: withTexts(readPairs(label.map((pair) => `labels.${pair}`)).labels) }),

@@ -4,20 +4,21 @@ import { type Command, Option } from 'commander'
 import { type BackupLine, withBackups } from '../../connection/backup-line.js'
 import { showJob } from '../../connection/follow-job.js'
 import type { JsonOptions, ProcessInit } from '../../connection/key-connection.js'
+import { resolveTime } from '../../connection/network-time.js'
 import { confirmName } from '../../terminal/ask-user.js'
 import { HistoryTable, inOrder, toSafeJson } from '../../terminal/history-text.js'
 import { databaseOptions, integerOption } from '../../terminal/options.js'
 import { ProgressLine } from '../../terminal/progress-line.js'
 import { print } from '../../terminal/screen.js'
-import { timeOption } from '../../terminal/time-options.js'
+import { type GivenTime, timeOption } from '../../terminal/time-options.js'
 import { formatCount } from '../../terminal/units.js'
 import { type FetchPage, HistoryFollower, type HistorySelection, readHistory, WRITES_MAX } from './history-pages.js'
 
 interface HistoryOptions extends JsonOptions {
   readonly match?: string
   readonly minRows?: number
-  readonly since?: number
-  readonly until?: number
+  readonly since?: GivenTime
+  readonly until?: GivenTime
   readonly values?: true
   readonly follow?: true
   readonly limit?: number
@@ -79,17 +80,20 @@ export const readWords = (
   if (isPurge && stray !== undefined)
     throw invalid(`a purge takes no --${stray.replace('minRows', 'min-rows')}`, 'it always deletes the whole history')
   if (!isPurge && options.yes === true) throw invalid('only a purge takes --yes', 'write `db history purge NAME --yes`')
-  if ((options.since ?? 0) > (options.until ?? Number.POSITIVE_INFINITY)) {
+  if (typedMs(options.since ?? 0) > typedMs(options.until ?? Number.POSITIVE_INFINITY)) {
     throw invalid('--since is later than --until', 'a duration counts back from now: --since 2h --until 1h')
   }
   return { name: words.at(-1) ?? '', isPurge }
 }
 
+const typedMs = (time: GivenTime): number => (typeof time === 'number' ? time : time.byOwnClockMs)
+
 const invalid = (message: string, hint: string): DbClusterError =>
   new DbClusterError('INVALID_REQUEST', message, { hint })
 
 const show = async (line: BackupLine, name: string, options: HistoryOptions): Promise<void> => {
-  const { match, minRows, since, until, values, limit = DEFAULT_LIMIT, json } = options
+  const { match, minRows, values, limit = DEFAULT_LIMIT, json } = options
+  const [since, until] = [await resolveTime(line.ask, options.since), await resolveTime(line.ask, options.until)]
   const { app, database } = await line.findName(name)
   const fetchPage: FetchPage = (request) => line.ask<'history'>({ op: 'history', database, ...request }, app)
   const selection: HistorySelection = {

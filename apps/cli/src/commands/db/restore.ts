@@ -39,7 +39,7 @@ const restore = async (line: BackupLine, name: string, options: RestoreOptions):
   const { as = name, network, replace = false, wake } = options
   const from = await line.findName(name)
   const target = await findTarget(line, as, from)
-  let moment = momentOf(options)
+  let moment = replace ? {} : await momentOf(line.ask, options)
   if (replace) {
     const choice = await chooseState(line, { ...from, name }, { ...options, isOverItself: target === from.database })
     const consequence = `${as} will hold ${choice.text}, and nothing that was written later.\n${choice.remarks ?? ''}`
@@ -67,7 +67,7 @@ export const chooseState = async (
   options: Pick<RestoreOptions, 'at' | 'before' | 'network'> & { readonly isOverItself?: boolean },
 ): Promise<{ readonly text: string; readonly moment: Moment; readonly remarks?: string }> => {
   const { at, before, network } = options
-  const moment = momentOf(options)
+  const moment = await momentOf(ask, options)
   const source = network === undefined ? name : `${name} of network ${network}`
   if (before !== undefined) return { text: `what ${source} held just before ${before}`, moment }
   const preview = await ask<'previewRestore'>(

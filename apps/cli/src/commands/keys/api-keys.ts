@@ -8,6 +8,7 @@ import {
   type ProcessInit,
   withNetwork,
 } from '../../connection/key-connection.js'
+import { askTimeMs } from '../../connection/network-time.js'
 import { databaseOptions, keyOptions, listOption } from '../../terminal/options.js'
 import { resultJson } from '../../terminal/result-json.js'
 import { durationOption } from '../../terminal/time-options.js'
@@ -66,7 +67,7 @@ export const addApiKeyCommands = (keys: Command, init: ProcessInit): void => {
       if (app === undefined && connection.url === undefined) throw appMissing()
       // Use a placeholder name if `--app` was not given. `createApiKey` validates the app's name, but does not use it in the key or the hash.
       const { key, record } = createApiKey({ app: app ?? 'any', scope, databases: database })
-      const { key: made } = await withNetwork({ ...init, ...connection }, (ask) =>
+      const { key: made } = await withNetwork({ ...init, ...connection }, async (ask) =>
         ask({
           op: 'createKey',
           ...(app === undefined ? {} : { app }),
@@ -75,7 +76,7 @@ export const addApiKeyCommands = (keys: Command, init: ProcessInit): void => {
           ...(name === undefined ? {} : { name }),
           ...(endsWith === undefined ? {} : { endsWith }),
           ...(database.length === 0 ? {} : { databases: [...database] }),
-          ...(expires === undefined ? {} : { expiresAtMs: Date.now() + expires }),
+          ...(expires === undefined ? {} : { expiresAtMs: (await askTimeMs(ask)) + expires }),
           ...(create ? {} : { mayCreate: false }),
         }),
       )

@@ -173,7 +173,7 @@ export const BranchDialog = ({ of, before, onClose, children }: BranchProps): JS
   const [status, setStatus] = useState<TransferStatus | undefined>(undefined)
   const create = async (): Promise<void> => {
     const name = typed.trim()
-    const expiresAt = hours === '' ? undefined : new Date(Date.now() + Number(hours) * 3_600_000)
+    const expiresAt = hours === '' ? undefined : new Date((await session.nowMs()) + Number(hours) * 3_600_000)
     setStatus(undefined)
     const done = await (await open(session, of)).branch(name, {
       before,

@@ -104,6 +104,19 @@ test('after all nodes have cleaned the store, nothing is gone, and each restore 
   }
 }, 400_000)
 
+test('a command with a wrong clock counts durations from the time of the network', async () => {
+  const clock = new ShiftedClock(join(home, '.clock-command'))
+  clock.shift(-DAY_MS / 2)
+  const variables = Object.fromEntries(clock.launcher.slice(1).map((pair) => pair.split('=')))
+  const place = { directory: cluster.directory, variables: { ...variables, DBCLUSTER_API_KEY: cluster.key } }
+  const url = nodeAt(cluster, WRONG).url
+  const run = (...args: string[]) => runCommand(place, [...args, '--url', url])
+  await hasImage(cluster, 'lasting')
+  const { stdout, stderr } = await run('db', 'branch', 'lasting', 'by-duration', '--at', 'now', '--expires', '1d')
+  const offsets = (stdout.match(/\d{4}-[\d-]+T[\d:.]+Z/g) ?? []).map((time) => Date.parse(time) - Date.now())
+  expect([stderr, offsets.map((ms) => Math.round(24 + (24 * ms) / DAY_MS))]).toEqual(['', [24, 48]])
+})
+
 test('a database expires on time beside the wrong clock, and the alert ends with its correction', async () => {
   await cluster.ask(WRONG, { op: 'changeSettings', database: 'fast-start', expires_at: '2s' })
   await eventually('it expires', async () => !(await cluster.ask(0, { op: 'list' })).databases.includes('fast-start'))

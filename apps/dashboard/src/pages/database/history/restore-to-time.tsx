@@ -90,7 +90,7 @@ const readPreview = async (
   of: DatabaseRef,
   { typed, signal }: { readonly typed: string; readonly signal: AbortSignal },
 ): Promise<Preview> => {
-  const wanted = readTypedTime(typed)
+  const wanted = readTypedTime(typed, await session.nowMs())
   const preview = await session.client(of.app).backups.preview(of.database, { at: wanted, signal })
   const database = await open(session, of)
   const read = (range: { readonly since?: Date; readonly until?: string }, limit: number): Promise<HistoryPage> =>
