@@ -44,6 +44,12 @@ export interface Copies {
    */
   cleanCopy(copy: string, to: string, options: Cancellable): Promise<void>
   /**
+   * Runs the node's own statements on a copy, as one transaction.
+   * @throws DbClusterError `DISK_FULL`; the signal's reason
+   * @internal
+   */
+  amendCopy(copy: string, statements: readonly string[], options: Cancellable): Promise<void>
+  /**
    * Writes what a copy holds, with the schema as its owner wrote it.
    * @throws DbClusterError `DISK_FULL`, `TABLE_NOT_FOUND`; the signal's reason
    */
@@ -111,6 +117,8 @@ export const createCopies = ({ program, version }: CopiesInit): Copies => ({
   copyDatabase: (from, to, { signal, betweenRequests = false, asImage = false }) =>
     runJob({ type: 'copyDatabase', from, betweenRequests, asImage }, { program, to, signal }),
   cleanCopy: (copy, to, { signal }) => runJob({ type: 'cleanCopy', copy }, { program, to, signal }),
+  amendCopy: (copy, statements, { signal }) =>
+    runJob({ type: 'amendCopy', copy, statements }, { program, to: copy, signal }),
   writeOut: ({ copy, to, format, table, spreadsheet = false }, { signal }) =>
     runJob({ type: 'writeOut', copy, format, table, spreadsheet }, { program, to, signal }),
   loadCopy: ({ to, settings = {}, defaultTable = 'data', ...about }, { signal, onProgress }) =>

@@ -50,6 +50,7 @@ export interface Rehearsal {
 export interface Jobs {
   readonly copyDatabase: { readonly from: string; readonly betweenRequests?: boolean; readonly asImage?: boolean }
   readonly cleanCopy: { readonly copy: string }
+  readonly amendCopy: { readonly copy: string; readonly statements: readonly string[] }
   readonly writeOut: {
     readonly copy: string
     readonly format: CopyFormat
@@ -73,6 +74,7 @@ export interface Jobs {
 export interface JobResults {
   readonly copyDatabase: undefined
   readonly cleanCopy: undefined
+  readonly amendCopy: undefined
   readonly writeOut: { readonly bytes: number }
   readonly loadCopy: LoadedCopy
   readonly checkCopy: undefined
@@ -83,9 +85,9 @@ export interface JobResults {
 
 export type JobType = keyof Jobs
 
-/** Whether jobs of this type create a file. Jobs of the other types only read. */
+/** Whether jobs of this type create a file. Jobs of the other types only read, or change their copy in place. */
 export const makesFile = (type: JobType): boolean =>
-  !['checkCopy', 'countCopy', 'hashContent', 'rehearse'].includes(type)
+  !['amendCopy', 'checkCopy', 'countCopy', 'hashContent', 'rehearse'].includes(type)
 
 export type Job = { [Type in JobType]: { readonly type: Type } & Jobs[Type] }[JobType]
 

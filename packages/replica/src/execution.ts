@@ -11,6 +11,8 @@ export interface Execution extends Pick<DatabaseComponents, 'planner' | 'limits'
   readonly dialect: Dialect
   readonly database: LocalDatabase
   readonly clusterId: string
+  /** The id of the file that the database began from, if there was one. */
+  readonly seed?: string | undefined
   /** The sender of the request, as named by the credential's subject. The history records the sender of each write. */
   readonly caller: string
   /** Whether foreign keys are enforced. This is chosen when the database is created, but a transaction can turn enforcement off for itself. */

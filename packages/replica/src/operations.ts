@@ -104,7 +104,7 @@ export class Operations {
 
   #execution({ record, statements, deadline, principal }: DataRequest): Execution {
     const { planner, limits, reader, transfersDirectory } = this.#components
-    const { clusterId, foreignKeys } = record.decree
+    const { clusterId, seed, foreignKeys } = record.decree
     const database = this.#databases.get(record.name)
     database.requireRunning()
     const dialect = this.#dialect
@@ -116,6 +116,7 @@ export class Operations {
       transfersDirectory,
       database,
       clusterId,
+      seed,
       caller: principal.subject,
       foreignKeys,
       deadline,

@@ -1,6 +1,7 @@
 import { constants, setPriority } from 'node:os'
 import type { Duplex } from 'node:stream'
 import { Channel, endWithParent, startWatchdog, streamPort } from '@dbcluster/base'
+import { amendCopy } from '../copy/amend-copy.js'
 import { cleanCopy } from '../copy/clean-copy.js'
 import { copyDatabase } from '../copy/copy-database.js'
 import { failureOf } from '../failure-of.js'
@@ -42,6 +43,8 @@ const perform = (job: Job, context: JobContext): JobResults[JobType] => {
       return copyDatabase(job, context)
     case 'cleanCopy':
       return cleanCopy(job, context)
+    case 'amendCopy':
+      return amendCopy(job)
     case 'writeOut':
       return writeOut(job, context)
     case 'loadCopy':

@@ -379,6 +379,29 @@ describe('@libsql/client', () => {
     db.close()
   })
 
+  test('a lone PRAGMA foreign_keys=OFF outlasts the replacements of its database, and an ON does too', async () => {
+    const db = createClient({ url: `${cluster.nodes[0]?.url}/db/keys-off/`, authToken: cluster.key })
+    const client = cluster.client()
+    const SQL = `CREATE TABLE p (id PRIMARY KEY); CREATE TABLE c (p REFERENCES p ON DELETE CASCADE);
+      INSERT INTO p VALUES (1); INSERT INTO c VALUES (1);`
+    const isRefused = () => expect(db.execute('DELETE FROM p')).rejects.toThrow('came on another connection')
+    await db.execute('PRAGMA foreign_keys=OFF')
+    await client.databases.import('keys-off', new TextEncoder().encode(SQL))
+    await isRefused()
+    await hibernate(cluster, 0, 'keys-off')
+    await client.databases.import('keys-off', new TextEncoder().encode(SQL), { replace: true })
+    await isRefused()
+    await (await client.database('keys-off')).branch('keys-off-pr')
+    const branch = await client.database('keys-off-pr')
+    await branch.promote('keys-off', { force: true })
+    await isRefused()
+    await db.execute('PRAGMA foreign_keys=ON')
+    await branch.promote('keys-off', { force: true })
+    await db.execute('DELETE FROM p')
+    expect((await db.execute('SELECT * FROM c')).rows).toEqual([])
+    db.close()
+  })
+
   test.each(['http', 'ws'])("shows hints over %s, and SQLite's own messages as they are", async (scheme) => {
     const url = cluster.nodes[0]?.url.replace('http', scheme) ?? ''
     const db = createClient({ url, authToken: cluster.keys.one ?? '' })

@@ -27,6 +27,7 @@ import { quoteIdentifier } from '@dbcluster/sql'
 import { nextAncestors } from '../erasure/owners.js'
 import type { JobContext, Stage, StartJob } from '../work.js'
 import { nextBranchPoints } from './branch-point.js'
+import { carryMarks } from './carry-marks.js'
 import { checkUnreserved, type UnreservedComponents } from './check-unreserved.js'
 import { hasTables, runOwn, seedDatabase, seedIfEmpty } from './empty-target.js'
 import { splitSettings } from './first-settings.js'
@@ -102,6 +103,7 @@ export class Install {
       await this.#fence?.raise()
       await mkdir(seedsDirectory, { recursive: true, mode: 0o700 })
       const fetched = await source(file, job)
+      await carryMarks(this.#node, this.#context, { database: request.target, seed, file, signal: job.signal })
       const { settings: stored, generation = this.#sourceGeneration } = fetched
       const {
         decreed,

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
-import type { KnownSchema } from '@dbcluster/sql'
+import { KEYS_TABLE, type KnownSchema, quoteIdentifier } from '@dbcluster/sql'
 import { PRAGMA_MARK_PREFIX } from '@dbcluster/sql/internal'
+import { CREATE_KEYS } from '../entries/key-table.js'
 import type { Execution } from '../execution.js'
 
 /*
@@ -11,12 +12,31 @@ import type { Execution } from '../execution.js'
 
 const MARKS = new WeakMap<KnownSchema, ReadonlySet<string>>()
 
+/** Which cluster of a database it is. The id of a seed is known before the cluster exists. */
+export type MarkScope = Pick<Execution, 'clusterId' | 'seed'>
+
 /** Begins the marks that count in a database. A copy also has those of its source. */
-export const ownMarkPrefix = (clusterId: string): string => `${PRAGMA_MARK_PREFIX}${clusterId}_`
+export const ownMarkPrefix = ({ clusterId, seed }: MarkScope): string => prefixOf(seed ?? clusterId)
+
+const prefixOf = (id: string): string => `${PRAGMA_MARK_PREFIX}${id}_`
+
+/** The statement that stores a mark. The table of keys must exist. */
+export const createMark = (mark: string): string =>
+  `CREATE INDEX IF NOT EXISTS ${quoteIdentifier(mark)} ON ${KEYS_TABLE}(expires_at) WHERE 0`
+
+/** A query for names among which are the marks of a database. */
+export const LIST_MARKS = `SELECT name FROM pragma_index_list('${KEYS_TABLE}')`
+
+/** The statements that give a seed the marks of the database that it replaces. @param names the result of {@link LIST_MARKS} there */
+export const carriedMarks = (names: readonly string[], from: MarkScope, seed: string): readonly string[] => {
+  const prefix = ownMarkPrefix(from)
+  const marks = names.flatMap((name) => (name.startsWith(prefix) ? prefixOf(seed) + name.slice(prefix.length) : []))
+  return marks.length === 0 ? [] : [...CREATE_KEYS, ...marks.map(createMark)]
+}
 
 /** The name of a caller's mark. It has a hash, because a subject may be personal data. */
-export const markOf = ({ caller, clusterId }: Pick<Execution, 'caller' | 'clusterId'>): string =>
-  ownMarkPrefix(clusterId) + createHash('sha256').update(caller).digest('hex').slice(0, 32)
+export const markOf = (execution: MarkScope & Pick<Execution, 'caller'>): string =>
+  ownMarkPrefix(execution) + createHash('sha256').update(execution.caller).digest('hex').slice(0, 32)
 
 /** The marks of all callers. */
 export const marksIn = (schema: KnownSchema): ReadonlySet<string> => {

@@ -1,9 +1,9 @@
 import { DbClusterError } from '@dbcluster/protocol'
-import { KEYS_TABLE, quoteIdentifier } from '@dbcluster/sql'
+import { quoteIdentifier } from '@dbcluster/sql'
 import { CREATE_KEYS } from '../entries/key-table.js'
 import type { Execution } from '../execution.js'
 import { knownSchema } from '../lookups/known-schema.js'
-import { markOf, marksIn, ownMarkPrefix } from '../lookups/lost-pragmas.js'
+import { createMark, markOf, marksIn, ownMarkPrefix } from '../lookups/lost-pragmas.js'
 import { firstFailure } from '../results.js'
 import { runProgram } from './run-program.js'
 
@@ -15,10 +15,10 @@ const MARKS_MAX = 100
  * @throws DbClusterError `SQL_FORBIDDEN` if too many callers have a mark, or as {@link runProgram} does
  */
 export const notePragma = async ({ sizeLimit: _, ...execution }: Execution, isOn: boolean): Promise<void> => {
-  const { clusterId, planner, foreignKeys } = execution
+  const { planner, foreignKeys } = execution
   if (!foreignKeys) return
   const [mark, marks] = [markOf(execution), marksIn(await knownSchema(execution))]
-  const copied = [...marks].filter((one) => !one.startsWith(ownMarkPrefix(clusterId)))
+  const copied = [...marks].filter((one) => !one.startsWith(ownMarkPrefix(execution)))
   if (marks.has(mark) !== isOn && copied.length === 0) return
   if (!isOn && marks.size - copied.length >= MARKS_MAX)
     throw new DbClusterError(
@@ -28,7 +28,7 @@ export const notePragma = async ({ sizeLimit: _, ...execution }: Execution, isOn
     )
   const texts = [
     ...(isOn ? [mark, ...copied] : copied).map((one) => `DROP INDEX IF EXISTS ${quoteIdentifier(one)}`),
-    ...(isOn ? [] : [...CREATE_KEYS, `CREATE INDEX IF NOT EXISTS ${mark} ON ${KEYS_TABLE}(expires_at) WHERE 0`]),
+    ...(isOn ? [] : [...CREATE_KEYS, createMark(mark)]),
   ]
   // The planner refuses the node's own names.
   const statements = texts.map((sql) => ({ plan: { ...planner.plan(sql.replaceAll('_dbcluster', 'own')), sql } }))
