@@ -11,7 +11,9 @@ import type { MonitorPart, Watched } from './part.js'
 const SAMPLE_EVERY_MS = 20_000
 
 /** What usage needs of the parts of a node that are built after the monitor. */
-export interface UsageSources extends Pick<UsageComponents, 'explain' | 'schemaNames'> {
+export interface UsageSources extends Pick<UsageComponents, 'explain'> {
+  /** @internal */
+  readonly schemaNames?: UsageComponents['schemaNames']
   /** Resolves when the serving processes have delivered their counts. */
   flushServing(): Promise<void> | undefined
 }
