@@ -109,7 +109,7 @@ const wouldDropWrites = ({ branch, original }: Names, isCertain: boolean | undef
   new DbClusterError(
     'CONFLICT',
     isCertain
-      ? `${original} has changed since the branch ${branch} was made, and a promotion would drop those writes`
+      ? `${original} has run writes since the branch ${branch} was made, and a promotion would drop whatever they have changed`
       : `nothing shows that ${branch} has all writes to ${original}, so a promotion may drop some`,
     {
       hint: `nothing has changed. Make a new branch of ${original}, and repeat your changes there. Or drop the writes: force=true, --force`,
