@@ -173,6 +173,24 @@ describe('an import with replace', () => {
     expect(isSwitched).toBe(true)
   })
 
+  test('is refused if the nodes with most replicas may go on taking writes, until one is forgotten', async () => {
+    await begin({ records: [recordOf('app_shop', [HERE, 'nodeB', 'nodeC'])] })
+    const setMembers = (...peerIds: string[]) =>
+      Object.assign(world.components.coordinator, { roster: { members: peerIds.map((peerId) => ({ peerId })) } })
+    const refusal = { code: 'DATABASE_UNAVAILABLE', hint: expect.stringContaining('node forget') }
+    setMembers(HERE, 'nodeB', 'nodeC')
+    await expect(beginImport().then(upload)).rejects.toMatchObject(refusal)
+    expect(kinds).not.toContain('seed')
+    setMembers(HERE, 'nodeB')
+    steps.loading = async () => setMembers(HERE, 'nodeB', 'nodeC')
+    await expect(beginImport().then(upload)).rejects.toMatchObject(refusal)
+    expect(isSwitched).toBe(false)
+    setMembers(HERE, 'nodeB')
+    steps = {}
+    await upload(await beginImport())
+    expect(isSwitched).toBe(true)
+  })
+
   test('fails if a write has passed, as it may at a node that has restarted', async () => {
     await begin()
     steps.loading = async () => {

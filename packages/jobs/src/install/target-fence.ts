@@ -7,9 +7,10 @@
  * 3. A hold can lapse, so the job compares the data version. Only then does the final vote begin.
  */
 import { setTimeout as pause } from 'node:timers/promises'
-import { type AdminComponents, type CopyComponents, existing } from '@dbcluster/admin'
+import { type AdminComponents, type CopyComponents, existing, nodesUp } from '@dbcluster/admin'
 import { Deadline } from '@dbcluster/base'
 import type { CallerRequest } from '@dbcluster/coordinator'
+import { refusalIfUnreached } from '@dbcluster/metadata/internal'
 import {
   type DatabaseRecord,
   DbClusterError,
@@ -58,7 +59,7 @@ export class TargetFence {
 
   /** Stops the writes. The caller must call {@link lift}. @throws DbClusterError `DATABASE_UNAVAILABLE` */
   async raise(): Promise<void> {
-    await this.#send({ step: 'hold' })
+    this.#refuseUnreached(await this.#send({ step: 'hold' }))
     this.#renewing = this.#renew()
     this.#version = await this.#readVersion()
   }
@@ -103,7 +104,19 @@ export class TargetFence {
       // A node that is away may still have the writer's lease.
       else return away.length === 0 || (await this.#send({ step: 'recall' }, present.slice(0, 1))).length === 0
     }
+    this.#refuseUnreached(away)
     return false
+  }
+
+  /** Nodes that have not confirmed a step may only be cut off. With most replicas, they would acknowledge writes even after the switch. */
+  #refuseUnreached(failed: readonly string[]): void {
+    if (this.#request.force === true) return
+    const { coordinator, network } = this.#node
+    const record = coordinator.database(this.#record.name) ?? this.#record
+    const up = nodesUp(network)
+    const isReached = (peerId: string): boolean => (this.#isKnownToAll ? !failed.includes(peerId) : up.has(peerId))
+    const refusal = refusalIfUnreached(record, coordinator.roster?.members ?? [], isReached)
+    if (refusal !== undefined) throw refusal
   }
 
   async #readVersion(): Promise<number | undefined> {
