@@ -103,7 +103,12 @@ test('after the erasure of the template, a new network restores all databases wi
     'the record of the network has their names',
     () => {
       const folder = join(store, 'networks')
-      const last = readdirSync(folder, { recursive: true }).map(String).sort().at(-1) ?? ''
+      const last =
+        readdirSync(folder, { recursive: true })
+          .map(String)
+          .filter((path) => !path.includes('recent'))
+          .sort()
+          .at(-1) ?? ''
       const text = readFileSync(join(folder, last), 'utf8')
       return text.includes('demo_earlier') && !text.includes('demo_template')
     },

@@ -33,7 +33,9 @@ const run = async ({ directory, nodes }: TestCluster, args: readonly string[]): 
 }
 
 const storedNetworks = async (): Promise<string> => {
-  const files = (await readdir(store, { recursive: true })).filter((path) => /^networks\/.*\.json$/.test(path)).sort()
+  const files = (await readdir(store, { recursive: true }))
+    .filter((path) => /^networks\/\w+\/[^/]+\.json$/.test(path))
+    .sort()
   return readFile(join(store, files.at(-1) ?? ''), 'utf8')
 }
 
