@@ -12,13 +12,17 @@ import {
 } from '@dbcluster/protocol'
 import { forward, type RequestContext } from '@dbcluster/replica'
 import type { Remnant } from '@dbcluster/rqlite'
-import type { JobRunner } from '../runner.js'
 import { asOwnRequest } from '../source-replica.js'
-import { isErased } from './eraser.js'
+import { isErased } from './is-erased.js'
 
 /** What a node needs to delete its files of purged generations. */
 export interface PurgeComponents extends StoreComponents, Pick<AdminComponents, 'remains'> {
-  readonly jobs: Pick<JobRunner, 'erase'>
+  readonly jobs: {
+    erase(
+      of: Required<Pick<JobInfo, 'app' | 'database' | 'generation'>>,
+      isWanted: (info: JobInfo) => boolean,
+    ): Promise<void>
+  }
   readonly pageLogs: { drop(name: string): void; settle(name: string): Promise<void> }
 }
 
