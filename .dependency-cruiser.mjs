@@ -13,7 +13,7 @@ const LAYERS = {
   metadata: { imports: ['protocol'] },
   network: { imports: ['protocol'] },
   ports: { imports: ['protocol'] },
-  reader: { imports: ['protocol'] },
+  reader: { imports: ['protocol', 'sql'] },
   rqlite: { imports: ['protocol'] },
   sql: { imports: ['protocol'] },
   // L2: decisions across databases, the user's handle, databases as files

@@ -1807,6 +1807,9 @@ importers:
       '@dbcluster/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@dbcluster/sql':
+        specifier: workspace:*
+        version: link:../sql
       '@photostructure/sqlite':
         specifier: 'catalog:'
         version: 2.6.0

@@ -1,4 +1,3 @@
-import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { MachineLoad } from '@dbcluster/base'
@@ -55,6 +54,7 @@ import { openRestoreTests } from './open-restore-tests.js'
 import { openServing } from './open-serving.js'
 import { OwnName } from './own-name.js'
 import { openPorts, portSource } from './port-source.js'
+import { readerSettings } from './reader-settings.js'
 import { removeLeftovers } from './remove-leftovers.js'
 import { replicaSecrets } from './replica-secrets.js'
 import { serveQueries } from './serve-queries.js'
@@ -104,10 +104,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   const network = openNetwork(config, { keys, identity, others }, { logger, entrances, healthNotes })
   const ownName = new OwnName(advertiseAddress, logger)
   onStop(ownName.watch())
-  const processesPerTenant = Math.max(2, availableParallelism())
-  // One database gets a quarter of all processes, and so one for each processor.
-  const processesMax = 4 * processesPerTenant
-  const readers = { program: programs.reader, processesPerTenant, processesMax, budgetMs: config.sql.readBudgetMs }
+  const readers = readerSettings(init, binary)
   const reader = new FileReader(readers)
   onStop(() => reader.close())
   const sqliteOptions = await sqliteOptionsOf(binary.path, config.node.dataDir)

@@ -165,6 +165,7 @@ export class Connection {
    */
   #reloadSchema(): void {
     this.#prepared.clear()
+    this.#statements.forgetSchema()
     const version = this.#currentSchemaVersion()
     this.#row('SELECT count(*) FROM sqlite_schema')
     this.#schemaVersion = version

@@ -1,12 +1,14 @@
 import { isWhole, type JsonRows } from '@dbcluster/protocol'
+import { Catalog, withRealTexts } from '@dbcluster/sql/internal'
 import type { DatabaseSyncInstance, StatementSyncInstance } from '@photostructure/sqlite'
 import { ExactJson } from './exact-json.js'
 import { addFastDistances, mayCallFastDistance } from './functions/fast-distances.js'
 import { addLibsqlFunctions } from './functions/libsql-functions.js'
+import { addRealTexts } from './functions/real-texts.js'
 import { FUNCTIONS, fieldsOf, mayBeRoundedInteger, queryAsJson } from './query-as-json.js'
 import { ReadFailure } from './read-failure.js'
 import type { ReadStatement, ResultLimits } from './types.js'
-import { hasBareNames } from './values.js'
+import { hasBareNames, variantOf } from './values.js'
 
 /** A statement that is ready to run. */
 export interface ExactStatement {
@@ -31,11 +33,13 @@ export class ExactStatements {
   #mayHaveRounded = false
   /** Few databases need them, and adding them takes milliseconds. */
   #hasFastDistances = false
+  #catalog: Catalog | undefined
 
   /** @param database opened with `allowExtension` */
   constructor(database: DatabaseSyncInstance) {
     this.#database = database
     addLibsqlFunctions(database)
+    addRealTexts(database)
     const options = { directOnly: true }
     database.function(FUNCTIONS.write, options, (value: unknown) => {
       this.#mayHaveRounded ||= mayBeRoundedInteger(value)
@@ -51,12 +55,20 @@ export class ExactStatements {
     })
   }
 
+  /** Call it after each change of the schema. */
+  forgetSchema(): void {
+    this.#catalog = undefined
+  }
+
   /** @throws what SQLite says */
   prepare(statement: ReadStatement, rowsMax: number): ExactStatement {
-    const { sql, writtenSql = sql, withObjects = false, withTypes } = statement
-    const plain = this.#compile(sql)
+    const { writtenSql = statement.sql, withObjects = false, withTypes, realArguments } = statement
+    const given = this.#compile(statement.sql)
+    this.#catalog ??= new Catalog((query, ...values) => String(this.#database.prepare(query).get(...values)[0]))
+    const sql = realArguments ? withRealTexts(statement.sql, realArguments, this.#catalog) : statement.sql
+    const plain = sql === statement.sql ? given : this.#compile(sql)
     plain.setAllowBareNamedParameters(hasBareNames(statement))
-    const { columns, types } = columnsOf(writtenSql === sql ? plain : this.#database.prepare(writtenSql))
+    const { columns, types } = columnsOf(writtenSql === statement.sql ? given : this.#database.prepare(writtenSql))
     plain.setReadBigInts(true)
     // Only the plain statement shows which whole numbers are reals.
     if (withTypes === true) return { plain, asJson: undefined, withObjects, columns, types }
@@ -127,9 +139,10 @@ const columnsOf = (statement: StatementSyncInstance): Required<Pick<JsonRows, 'c
  * What makes two statements differ once they are prepared. The binding's `iterate` keeps the values of the run before. So two runs share
  * a statement only if they bind the same parameters.
  */
-export const keyOf = ({ sql, writtenSql = sql, withObjects, withTypes, params, named }: ReadStatement): string => {
+export const keyOf = (statement: ReadStatement): string => {
+  const { sql, writtenSql = sql, withObjects, withTypes, params, named } = statement
   const bound = named === undefined ? params.length : JSON.stringify([params.length, ...Object.keys(named)])
-  return `${bound} ${withObjects} ${withTypes} ${writtenSql === sql ? sql : `${sql}\0${writtenSql}`}`
+  return `${bound} ${withObjects} ${withTypes} ${writtenSql === sql ? '' : writtenSql}\0${variantOf(statement)}`
 }
 
 /** A tenant can call these functions too, and must not get a larger limit that way. */

@@ -1,6 +1,7 @@
 import { DATABASE_HEADER } from '@dbcluster/base'
 import type { JsonRows } from '@dbcluster/protocol'
 import type { ValueFormat } from '@dbcluster/protocol/internal'
+import { isOlder } from '@dbcluster/sql'
 import { readOnce } from './connection.js'
 import { openTrial, type Trial } from './deprecated-copy.js'
 import { DEFAULT_BUDGET_MS } from './inline/budget.js'
@@ -12,7 +13,7 @@ import { PageChecks } from './page-checks.js'
 import { ReaderPool, type ReaderPoolInit } from './process/reader-pool.js'
 import { ReadFailure } from './read-failure.js'
 import type { Times } from './times.js'
-import type { Caller, DatabaseFile, ReadJob, ReadOutcome, ReadsJob } from './types.js'
+import type { Caller, DatabaseFile, ReadJob, ReadOutcome, ReadStatement, ReadsJob } from './types.js'
 import { PrivateViews } from './views/private-views.js'
 
 /** Of a table of the node that is read in this process. */
@@ -23,6 +24,7 @@ export class FileReader {
   /** Runs statements on these files without changing them. */
   readonly views: PrivateViews
   readonly #budgetMs: number
+  readonly #needsRealTexts: boolean
   readonly #inline = new InlineReads()
   readonly #turns = new Turns()
   readonly #pages = new PageChecks()
@@ -30,6 +32,7 @@ export class FileReader {
 
   constructor(init: ReaderPoolInit) {
     this.#budgetMs = init.budgetMs ?? DEFAULT_BUDGET_MS
+    this.#needsRealTexts = isOlder(init.writerVersion, '3.53.0')
     this.#pool = new ReaderPool(init)
     this.views = new PrivateViews(init)
   }
@@ -40,11 +43,12 @@ export class FileReader {
    * @internal
    */
   readNow(job: ReadJob, times?: Times, format?: ValueFormat): JsonRows | MoveReason | 'busy' {
-    return this.#turns.hasTime ? this.#readOne(job, times, format) : 'busy'
+    return this.#turns.hasTime ? this.#readOne(this.#forWriter(job), times, format) : 'busy'
   }
 
   /** @throws ReadFailure `sqlite`, `rows`, `bytes`, `unsupported`, `moved`; the reason of the caller's signal when it is aborted */
-  read(job: ReadJob, caller: Caller, times?: Times): Promise<JsonRows> {
+  read(given: ReadJob, caller: Caller, times?: Times): Promise<JsonRows> {
+    const job = this.#forWriter(given)
     if (job.file.isReadOnce === true) return this.#pool.read(job, caller.signal, times)
     return this.#turns.run(job.file.path, async () => {
       const rows = this.#readOne(job, times)
@@ -59,7 +63,8 @@ export class FileReader {
    * Runs several reads in one read transaction. Up to 32 begin in this process, and share one budget.
    * @throws ReadFailure as {@link FileReader.read} does, except `sqlite`: that is the outcome of its statement
    */
-  readTogether(job: ReadsJob, caller: Caller, times?: Times): Promise<readonly ReadOutcome[]> {
+  readTogether(given: ReadsJob, caller: Caller, times?: Times): Promise<readonly ReadOutcome[]> {
+    const job = this.#needsRealTexts ? given : { ...given, statements: given.statements.map(withOwnTexts) }
     return this.#turns.run(job.file.path, async () => {
       const results = this.#readHere({ budgetMs: this.#budgetMs, times, ...job })
       if (typeof results !== 'string') return results
@@ -130,8 +135,12 @@ export class FileReader {
 
   /** It follows a read that has ended, so a text that never compiles costs no second process. Never rejects. */
   async #admit(file: DatabaseFile, statements: ReadsJob['statements']): Promise<void> {
-    for (const { sql } of statements)
-      await this.#inline.admit(file.path, sql, () => this.#pool.timeCompilation(file, sql))
+    for (const statement of statements)
+      await this.#inline.admit(file.path, statement, () => this.#pool.timeCompilation(file, statement.sql))
+  }
+
+  #forWriter(job: ReadJob): ReadJob {
+    return this.#needsRealTexts ? job : { ...job, statement: withOwnTexts(job.statement) }
   }
 
   #readOne({ file, statement, limits, schema }: ReadJob, times?: Times, format?: ValueFormat): JsonRows | MoveReason {
@@ -147,3 +156,5 @@ export class FileReader {
     return results
   }
 }
+
+const withOwnTexts = (statement: ReadStatement): ReadStatement => ({ ...statement, realArguments: undefined })

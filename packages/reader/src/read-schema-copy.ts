@@ -24,6 +24,8 @@ export const readSchemaCopy = (job: ReadJob | ReadsJob): JsonRows | readonly Rea
     define(database, job.schema ?? [])
     const read: Parameters<typeof readTogether>[0]['read'] = (statement, limits) => {
       try {
+        // The statement before may have changed the schema.
+        statements.forgetSchema()
         if (statement.describesOnly === true) return statements.describe(statement.sql)
         return statements.run(statements.prepare(statement, limits.rowsMax), boundArguments(statement), limits)
       } catch (error) {

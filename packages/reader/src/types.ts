@@ -1,4 +1,5 @@
 import type { JsonRows, SqlValue } from '@dbcluster/protocol'
+import type { RealArguments } from '@dbcluster/sql/internal'
 
 /** The SQLite file of one run of an rqlited. */
 export interface DatabaseFile {
@@ -29,6 +30,8 @@ export interface ReadStatement {
   readonly withTypes?: boolean
   /** The statement before a rewrite. The columns get their names and types from it. @default `sql` */
   readonly writtenSql?: string
+  /** With this, the statement turns a REAL into the text that a write would. @default it gets up to 17 digits @internal */
+  readonly realArguments?: RealArguments | undefined
   /** Whether the statement is only compiled. Its result has the names and types of its columns, and no rows. @default false */
   readonly describesOnly?: boolean
 }

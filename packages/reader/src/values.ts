@@ -17,6 +17,12 @@ const toBound = (value: SqlArgument): BoundValue => {
   return isWholeReal(value) ? value.$real : value
 }
 
+/** A statement's text, with all else that decides on its rewrite. */
+export const variantOf = ({ sql, realArguments: args }: Pick<ReadStatement, 'sql' | 'realArguments'>): string => {
+  if (args === undefined) return `\0${sql}`
+  return args.hasPattern || args.reals.length > 0 ? `${args.hasPattern} ${args.reals}\0${sql}` : sql
+}
+
 /** Whether a name lacks its prefix. The binding then guesses it, but refuses each statement that has both `:a` and `@a`. */
 export const hasBareNames = ({ named = {} }: Pick<ReadStatement, 'named'>): boolean =>
   Object.keys(named).some((name) => !/^[:@$?]/.test(name))

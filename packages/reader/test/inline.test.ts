@@ -216,7 +216,7 @@ it('the time of a compilation does not count if the schema has changed meanwhile
   const statements = [{ sql: `SELECT (${BY_KEY})`, params: [] }]
   const now = ({ file }: WrittenFile) => inline.read({ file, statements, limits: LIMITS, budgetMs: 5_000 })
   expect(now(written)).toBe('new')
-  await inline.admit(written.file.path, `SELECT (${BY_KEY})`, async () => {
+  await inline.admit(written.file.path, { sql: `SELECT (${BY_KEY})`, params: [] }, async () => {
     written.write('CREATE TABLE more (a)')
     return 0
   })

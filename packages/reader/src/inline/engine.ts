@@ -1,6 +1,7 @@
 import { DATABASE_HEADER } from '@dbcluster/base'
+import { REAL_TEXTS } from '../functions/real-texts.js'
 import type { Pointer } from '../wasm/sqlite-memory.js'
-import { execute } from '../wasm/statements.js'
+import { execute, TRANSIENT } from '../wasm/statements.js'
 import { Budget } from './budget.js'
 import { SqliteInstance } from './instance.js'
 import type { PageSource } from './page-source.js'
@@ -9,6 +10,8 @@ import type { PageSource } from './page-source.js'
 const [OK, IO_ERROR, NOT_FOUND, CANNOT_OPEN] = [0, 10, 12, 14]
 const OPEN = { readOnly: 1, readWrite: 2, mainDatabase: 0x100 } as const
 const CONFIG = { foreignKeys: 1002, stablePlans: 1007, quotedTextsInDml: 1013, quotedTextsInDdl: 1014 } as const
+/** UTF-8, deterministic, and not for definitions. */
+const FUNCTION_FLAGS = 0x1 | 0x800 | 0x80000
 /** The offsets of functions in `sqlite3_vfs`. */
 const VFS = { xOpen: 24, xAccess: 32, xFullPathname: 36 } as const
 
@@ -27,12 +30,14 @@ export class InlineEngine {
   /** Grows with each text that a connection keeps. */
   keptBytes = 0
   readonly #onProgress: Pointer
+  readonly #realTexts = new Map<string, Pointer>()
   #file: PageSource | undefined
 
   constructor(module: WebAssembly.Module) {
     this.sqlite = new SqliteInstance(module)
     this.#onProgress = this.sqlite.addressOf('i', () => Number(this.budget.check()))
     this.#installFileSystem()
+    for (const [name, convert] of REAL_TEXTS) this.#realTexts.set(name, this.#functionOf(convert))
     const database = this.#open(':memory:', OPEN.readWrite)
     execute(this.sqlite, database, WARM_UP)
     this.sqlite.c.sqlite3_close_v2(database)
@@ -59,12 +64,29 @@ export class InlineEngine {
     set(CONFIG.foreignKeys, view?.foreignKeys === true)
     // Without stable plans, SQLite compiles a statement with `LIMIT ?` again for each run. But a view must choose rqlited's plans.
     set(CONFIG.stablePlans, view === undefined)
+    for (const [name, address] of view === undefined ? this.#realTexts : []) {
+      const { c } = this.sqlite
+      this.sqlite.withCopy(name, (text) =>
+        c.sqlite3_create_function(database, text, 1, FUNCTION_FLAGS, 0, address, 0, 0),
+      )
+    }
     return database
   }
 
   /** Lets a connection check the budget after so many instructions. */
   checkEvery(database: Pointer, instructions: number): void {
     this.sqlite.c.sqlite3_progress_handler(database, instructions, this.#onProgress, 0)
+  }
+
+  /** The address of a function of SQL that takes one REAL. */
+  #functionOf(convert: (real: number) => string | number): Pointer {
+    const { sqlite } = this
+    const { c } = sqlite
+    return sqlite.addressOf('iiiv', (context: Pointer, _: number, values: Pointer) => {
+      const result = convert(c.sqlite3_value_double(sqlite.pointerAt(values)))
+      if (typeof result === 'number') c.sqlite3_result_double(context, result)
+      else sqlite.withCopy(result, (text, bytes) => c.sqlite3_result_text(context, text, bytes, TRANSIENT))
+    })
   }
 
   #open(name: string, flags: number): Pointer {

@@ -1,6 +1,10 @@
 import { LruMap } from '@dbcluster/base'
+import { Catalog, type RealArguments, withRealTexts } from '@dbcluster/sql/internal'
+import { REAL_TEXTS } from '../functions/real-texts.js'
+import type { ReadStatement } from '../types.js'
+import { variantOf } from '../values.js'
 import { DONE, type Pointer, ROW, type SqliteMemory } from '../wasm/sqlite-memory.js'
-import { compile } from '../wasm/statements.js'
+import { bindArguments, compile } from '../wasm/statements.js'
 import type { MoveReason } from './moves.js'
 
 /*
@@ -16,7 +20,7 @@ const LINEAR = new Set(
   `abs avg coalesce concat count current_date current_time current_timestamp date datetime dense_rank first_value group_concat hex json
   json_array json_array_length(1) json_group_array json_group_object json_object json_type(1) json_valid julianday lag last_value lead
   length lower ltrim(1) max min nullif octet_length rank round row_number rtrim(1) sign strftime string_agg substr(3) substring(3) sum time
-  total trim(1) typeof unhex(1) unicode unixepoch upper`.split(/\s+/),
+  total trim(1) typeof unhex(1) unicode unixepoch upper ${[...REAL_TEXTS.keys()].join(' ')}`.split(/\s+/),
 )
 const CALL = /^(?:Function|PureFunc|Agg(?:Step1?|Inverse|Value|Final))$/
 /** The columns of EXPLAIN. */
@@ -34,8 +38,10 @@ const TIMINGS_MAX = 4
 /** In a text without subqueries, only aliases, NATURAL joins and `*` repeat expressions. Within these limits, that takes a few milliseconds. */
 const PLAIN_MAX = { characters: 600, expandedTables: 24 } as const
 
-/** What the limits of a statement are in the calling process, or why it cannot run there. */
-export type Form = { readonly valueMaxBytes: number } | MoveReason
+/** What the limits of a statement are in the calling process, and its text if that is rewritten; or why it cannot run there. */
+export type Form = { readonly valueMaxBytes: number; readonly sql?: string } | MoveReason
+
+type Text = Pick<ReadStatement, 'sql' | 'realArguments'>
 
 /** The form of the node's own texts, which need no examination. */
 export const TRUSTED: Form = { valueMaxBytes: VALUE_MAX_BYTES }
@@ -58,24 +64,30 @@ type TimeCompilation = () => Promise<number>
 /** Examines each text once for each schema. Databases with equal schemas share the result. */
 export class Forms {
   readonly #forms = new LruMap<Form | 'compilesQuickly'>(FORMS_MAX.count, {
-    size: { max: FORMS_MAX.characters, of: (_, key) => key.length },
+    size: {
+      max: FORMS_MAX.characters,
+      of: (form, key) => key.length + ((typeof form === 'object' && form.sql?.length) || 0),
+    },
   })
   readonly #timings = new Set<string>()
 
-  of(source: FormSource, sql: string): Form {
-    const key = source.schemaHash + sql
+  of(source: FormSource, text: Text): Form {
+    const { sql, realArguments } = text
+    const key = source.schemaHash + variantOf(text)
     const known = this.#forms.get(key)
     if (known !== undefined && known !== 'compilesQuickly') return known
     const mayMultiply = source.hasViews || (source.mayWrite && source.hasActions && !/^select/i.test(sql))
     if (known === undefined && (mayMultiply || !isPlain(sql))) return 'new'
-    const form = examine(source, sql)
+    const given = examine(source, sql)
+    const form =
+      typeof given === 'string' || !realArguments ? given : (rewrittenForm(source, sql, realArguments) ?? given)
     if (form !== 'error') this.#forms.set(key, form)
     return form
   }
 
   /** Lets a `new` text run in the calling process from now on, if a reader process compiles it quickly. */
-  async admit({ schemaHash }: Pick<FormSource, 'schemaHash'>, sql: string, time: TimeCompilation): Promise<void> {
-    const key = schemaHash + sql
+  async admit({ schemaHash }: Pick<FormSource, 'schemaHash'>, text: Text, time: TimeCompilation): Promise<void> {
+    const key = schemaHash + variantOf(text)
     if (this.#forms.peek(key) !== undefined || this.#timings.size >= TIMINGS_MAX || this.#timings.has(key)) return
     this.#timings.add(key)
     if ((await time().catch(() => Number.POSITIVE_INFINITY)) <= COMPILE_MAX_MS) this.#forms.set(key, 'compilesQuickly')
@@ -90,20 +102,44 @@ const isPlain = (sql: string): boolean => {
   return count(/select|values/i) <= 1 && stars * tables <= PLAIN_MAX.expandedTables
 }
 
+/** @returns undefined if the text needs no rewrite */
+const rewrittenForm = (source: FormSource, given: string, args: RealArguments): Form | undefined => {
+  try {
+    const sql = withRealTexts(given, args, new Catalog((query, ...params) => textOf(source, query, params)))
+    if (sql === given) return undefined
+    const form = examine(source, sql)
+    return typeof form === 'string' ? form : { sql, ...form }
+  } catch {
+    return 'error'
+  }
+}
+
+/** The only value of a query. @throws Error if it fails, for example beyond the budget */
+const textOf = ({ sqlite, database }: FormSource, query: string, params: readonly string[]): string => {
+  const { c } = sqlite
+  const statement = compile(sqlite, database, query)?.statement ?? 0
+  const hasRow = bindArguments(sqlite, statement, { params }) === 0 && c.sqlite3_step(statement) === ROW
+  const start = c.sqlite3_column_blob(statement, 0)
+  const text = sqlite.heap.toString('utf8', start, start + c.sqlite3_column_bytes(statement, 0))
+  c.sqlite3_finalize(statement)
+  if (!hasRow) throw new Error('the schema cannot be read')
+  return text
+}
+
 /** The bytecode shows all calls, also those of views, triggers and generated columns. */
 const examine = ({ sqlite, database, mayWrite }: FormSource, sql: string): Form => {
   const { c } = sqlite
   const explained = compile(sqlite, database, `EXPLAIN ${sql}`)?.statement
   if (explained === undefined) return 'error'
-  const textOf = (column: number): string => {
+  const columnOf = (column: number): string => {
     const start = c.sqlite3_column_blob(explained, column)
     return sqlite.heap.toString('latin1', start, start + c.sqlite3_column_bytes(explained, column))
   }
   let [instructions, code, form] = [0, 0, undefined as Form | undefined]
   for (code = c.sqlite3_step(explained); code === ROW && form === undefined; code = c.sqlite3_step(explained)) {
-    const opcode = textOf(OPCODE)
+    const opcode = columnOf(OPCODE)
     instructions += 1
-    if (opcode === 'VOpen' || opcode === 'VUpdate' || (CALL.test(opcode) && !isLinear(textOf(P4)))) form = 'function'
+    if (opcode === 'VOpen' || opcode === 'VUpdate' || (CALL.test(opcode) && !isLinear(columnOf(P4)))) form = 'function'
     if (opcode === 'OpenWrite' && !mayWrite) form = 'error'
   }
   c.sqlite3_finalize(explained)

@@ -142,7 +142,7 @@ export class InlineConnection implements FormSource {
     this.#limit(LIMIT.value, MAX.sqlBytes * 2)
     const form = formOf()
     if (typeof form === 'string') return form === 'error' ? this.#reasonOfError() : form
-    const compiled = compile(this.sqlite, this.database, sql)
+    const compiled = compile(this.sqlite, this.database, form.sql ?? sql)
     if (compiled === undefined) return this.#reasonOfError()
     const { c } = this.sqlite
     const chars = [...compiled.columns, ...compiled.types].reduce((sum, text) => sum + (text?.length ?? 0), 0)

@@ -3,6 +3,7 @@ import type { JsonRows } from '@dbcluster/protocol'
 import type { ValueFormat } from '@dbcluster/protocol/internal'
 import type { Times } from '../times.js'
 import type { ReadStatement, ReadsJob } from '../types.js'
+import { variantOf } from '../values.js'
 import { InlineEngine } from './engine.js'
 import { Forms, TRUSTED } from './forms.js'
 import { InlineConnection } from './inline-connection.js'
@@ -68,11 +69,11 @@ export class InlineReads {
    * Ends the reason `new` for a text, if it compiles quickly. Never rejects.
    * @param timeCompilation lets a reader process compile it, and returns the milliseconds
    */
-  async admit(path: string, sql: string, timeCompilation: () => Promise<number>): Promise<void> {
+  async admit(path: string, statement: ReadStatement, timeCompilation: () => Promise<number>): Promise<void> {
     const opened = this.files.peek(path)
     const connection = opened?.connection
     if (opened === undefined || connection === undefined) return
-    await this.#forms.admit(connection, sql, async () => {
+    await this.#forms.admit(connection, statement, async () => {
       const ms = await timeCompilation()
       // Otherwise the reader process may have seen another schema.
       return this.files.isStillOpen(opened) && !connection.isOutdated ? ms : Number.POSITIVE_INFINITY
@@ -110,16 +111,16 @@ export class InlineReads {
   #runAll({ budget }: InlineEngine, opened: InlineFile, job: InlineJob): readonly JsonRows[] | MoveReason {
     const { statements, budgetMs, times, format = JSON_VALUES } = job
     const connection = opened.connection as InlineConnection
-    const texts = statements.map(({ sql }) => connection.prepared(sql))
+    const texts = statements.map((statement) => connection.prepared(variantOf(statement)))
     if (!connection.begin()) return 'error'
     for (const [at, prepared] of texts.entries()) {
       const skipped = prepared.moves.skip()
       if (skipped !== undefined) return skipped
       if (prepared.ready !== undefined) continue
       if (budget.check()) return 'budget'
-      const { sql } = statements[at] as ReadStatement
-      const failure = connection.compile(prepared, sql, () =>
-        Number.isFinite(budgetMs) ? this.#forms.of(connection, sql) : TRUSTED,
+      const statement = statements[at] as ReadStatement
+      const failure = connection.compile(prepared, statement.sql, () =>
+        Number.isFinite(budgetMs) ? this.#forms.of(connection, statement) : TRUSTED,
       )
       if (failure !== undefined) return prepared.moves.onMoved(failure)
     }

@@ -7,7 +7,7 @@ const PAGE_BYTES = 64 * 1024
 const MEMORY = { firstBytes: 16 * 1024 ** 2, mostBytes: 1024 ** 3 } as const
 const NOT_IMPLEMENTED = 52
 
-/** The types of a function's parameters: `i` has 32 bits, and `j` has 64. The result has 32. */
+/** The types of a function's parameters: `i` has 32 bits, and `j` has 64. The result has 32, unless a `v` at the end says that there is none. */
 type Signature = `i${string}`
 
 /** Reads have the version of SQLite of reader processes, and views have that of rqlited. A program may have a copy beside it. */
@@ -53,7 +53,7 @@ export class SqliteInstance extends SqliteMemory {
   }
 
   /** Gives a function an address that SQLite can call. */
-  addressOf(signature: Signature, f: (...values: never[]) => number): Pointer {
+  addressOf(signature: Signature, f: (...values: never[]) => unknown): Pointer {
     const { exports } = new WebAssembly.Instance(new WebAssembly.Module(reexporter(signature)), { e: { f } })
     return this.#table.grow(1, exports.f)
   }
@@ -96,7 +96,8 @@ const importsOf = (
 /** A module that imports `e.f` and exports it as `f` (https://webassembly.github.io/spec/core/binary/modules.html). */
 const reexporter = (signature: Signature): Uint8Array<ArrayBuffer> => {
   const [I32, I64, FUNCTION, E, F] = [0x7f, 0x7e, 0x60, 0x65, 0x66]
-  const type = [1, FUNCTION, signature.length, ...[...signature].map((kind) => (kind === 'j' ? I64 : I32)), 1, I32]
+  const parameters = [...signature.replace('v', '')].map((kind) => (kind === 'j' ? I64 : I32))
+  const type = [1, FUNCTION, parameters.length, ...parameters, ...(signature.endsWith('v') ? [0] : [1, I32])]
   const section = (id: number, content: readonly number[]): number[] => [id, content.length, ...content]
   const [types, imports, exports] = [section(1, type), section(2, [1, 1, E, 1, F, 0, 0]), section(7, [1, 1, F, 0, 0])]
   return Uint8Array.of(...Buffer.from('\0asm\x01\0\0\0'), ...types, ...imports, ...exports)

@@ -30,6 +30,8 @@ export interface ReaderPoolInit {
   readonly processesPerTenant?: number
   /** How long a read may run in the calling process, in milliseconds. With 0, reader processes run all. @default 2 @internal */
   readonly budgetMs?: number | undefined
+  /** The version of SQLite in rqlited. From 3.53 on, it turns a REAL into the same text as a read. @default an older one @internal */
+  readonly writerVersion?: string | undefined
 }
 
 /** The reads that each idle process is about to get. */

@@ -2,7 +2,7 @@ import { isWhole, isWholeReal, type SqlArgument } from '@dbcluster/protocol'
 import type { Pointer, SqliteMemory } from './sqlite-memory.js'
 
 /** Makes SQLite copy a value. */
-const TRANSIENT = -1
+export const TRANSIENT = -1
 
 /** A compiled statement, with the names and the declared types of its columns. */
 export interface Compiled {

@@ -113,7 +113,8 @@ export class CostlyReads {
       )
       quick()
       const first = costly()
-      if (first.outcome === 'new') await inline.admit(copy.file.path, text, () => this.#timeCompilation(copy, text))
+      if (first.outcome === 'new')
+        await inline.admit(copy.file.path, { sql: text, params: [] }, () => this.#timeCompilation(copy, text))
       const { outcome, heldMs } = costly()
       return { outcome, heldMs: Math.max(first.heldMs, heldMs), afterwards: quick() }
     } finally {

@@ -1,7 +1,7 @@
 import { DbClusterError, type SqlArgs, type SqlArgument, type SqlValue, type Statement } from '@dbcluster/protocol'
 import type { ReadStatement } from '@dbcluster/reader'
 import { firstCallOf, type StatementPlan, typedArguments } from '@dbcluster/sql'
-import { withRealLookups } from '@dbcluster/sql/internal'
+import { realArgumentsOf } from '@dbcluster/sql/internal'
 
 /**
  * Binds the arguments of a read. Refuses functions such as changes(): they would return 0, because reads and writes use different connections.
@@ -17,22 +17,22 @@ export const readStatement = (...read: Parameters<typeof boundRead>): ReadStatem
  * @throws DbClusterError `INVALID_VALUE` if the arguments do not fit the statement
  */
 export const boundRead = (
-  given: StatementPlan,
+  plan: StatementPlan,
   args: SqlArgs | undefined,
   { types: withTypes = false }: Pick<Statement, 'types'> = {},
 ): ReadStatement => {
-  const { plan, values: all } = withRealLookups({ plan: given, values: typedArguments(given, args) })
-  const { sql, values: typed } = withWholeTexts(plan, all)
+  const { sql, values: typed } = withWholeTexts(plan, typedArguments(plan, args))
+  const realArguments = realArgumentsOf(sql, typed)
   // `typed` may contain a `WholeReal` (a whole number to bind as REAL). The cast is safe, because the reader accepts such values.
   // Adding `WholeReal` to the public type `SqlValue` instead would break applications.
   const values = typed as readonly SqlValue[]
-  const written = sql === plan.sql ? undefined : { writtenSql: given.sql }
+  const written = sql === plan.sql ? undefined : { writtenSql: plan.sql }
   const { names } = plan.parameters
-  if (names.size === 0) return { sql, params: values, withTypes, ...written }
+  if (names.size === 0) return { sql, params: values, withTypes, realArguments, ...written }
   const named = Object.fromEntries([...names].map(([name, number]) => [name, values[number - 1] ?? null]))
   const taken = new Set(names.values())
   const params = values.filter((_, at) => !taken.has(at + 1))
-  return { sql, params, named, withTypes, ...written }
+  return { sql, params, named, withTypes, realArguments, ...written }
 }
 
 const hasNul = (value: SqlArgument | undefined): value is string => typeof value === 'string' && value.includes('\0')

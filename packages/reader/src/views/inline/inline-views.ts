@@ -159,7 +159,7 @@ export class InlineViews {
     return ({ outcomes, times }) => {
       if (outcomes[at] === undefined || 'failure' in outcomes[at]) return
       for (const text of [sql, writtenSql])
-        void this.#forms.admit({ schemaHash }, text, async () => times[at] as number)
+        void this.#forms.admit({ schemaHash }, { sql: text }, async () => times[at] as number)
     }
   }
 

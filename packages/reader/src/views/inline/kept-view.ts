@@ -60,7 +60,7 @@ export class KeptView {
     if (skipped !== undefined) return skipped
     if (prepared.ready !== undefined) return prepared.ready
     if (this.engine.budget.check()) return 'budget'
-    const failure = connection.compile(prepared, sql, () => forms.of(connection, sql))
+    const failure = connection.compile(prepared, sql, () => forms.of(connection, { sql }))
     // A view process compiles a new text at once, so the next view should try it.
     if (failure !== undefined) return failure === 'new' ? failure : prepared.moves.onMoved(failure)
     return prepared.ready as unknown as Ready
