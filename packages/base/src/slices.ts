@@ -32,13 +32,14 @@ export class Slices {
  */
 export const mapInSlices = async <T, U>(
   items: readonly T[],
-  work: (item: T, at: number) => U,
+  work: (item: T, at: number) => U | Promise<U>,
   deadline?: Deadline,
 ): Promise<U[]> => {
   const results: U[] = []
   const slices = new Slices()
   for (const [at, item] of items.entries()) {
-    results.push(work(item, at))
+    const result = work(item, at)
+    results.push(result instanceof Promise ? await result : result)
     if (!slices.isOver) continue
     await slices.next()
     deadline?.check()

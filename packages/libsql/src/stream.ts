@@ -1,4 +1,4 @@
-import { mapInSlices, Slices } from '@dbcluster/base'
+import { mapInSlices, pause, Slices } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
 import { checkInTransaction, firstStatement, type SqlPlanner, splitStatements } from '@dbcluster/sql'
 import { AnswerBudget } from './answer-budget.js'
@@ -12,7 +12,7 @@ import type { StepOutcome } from './progress.js'
 import { writeBatch, writeResult } from './results.js'
 import { runSteps } from './run-steps.js'
 import { nameAsWritten, remember, statementIn } from './session.js'
-import { stepOf } from './steps.js'
+import { type Step, stepOf } from './steps.js'
 import { StoredTexts } from './texts.js'
 import type { WireBatch, WireRequest, WireStatement } from './wire.js'
 
@@ -75,11 +75,16 @@ export class SqlStream {
     await this.#connection.rollback()
   }
 
+  #stepOf(sql: string, statement: WireStatement, condition?: Step['condition']): Step | Promise<Step> {
+    const make = (): Step => stepOf(this.#planner, sql, statement, condition)
+    return this.#planner.planAhead?.(sql, pause)?.then(make) ?? make()
+  }
+
   async #run(batch: WireBatch): Promise<readonly StepOutcome[]> {
     const { steps } = this.#texts.resolveBatch(batch)
     return runSteps(
       this.#connection,
-      await mapInSlices(steps, ({ stmt, condition }) => stepOf(this.#planner, stmt.sql ?? '', stmt, condition)),
+      await mapInSlices(steps, ({ stmt, condition }) => this.#stepOf(stmt.sql ?? '', stmt, condition)),
     )
   }
 
@@ -109,7 +114,7 @@ export class SqlStream {
   }
 
   async #execute(statement: WireStatement): Promise<unknown> {
-    const step = stepOf(this.#planner, statement.sql ?? '', statement)
+    const step = await this.#stepOf(statement.sql ?? '', statement)
     const { autocommit, session } = this.#connection
     // Most requests are one plain statement outside a transaction. It needs none of the planning of a batch.
     const isPlain = step.kind === 'statement' && autocommit && session.foreignKeys && !step.refusalOutside
@@ -124,7 +129,7 @@ export class SqlStream {
 
   /** The clients for Rust and Python describe each statement before they run it, also BEGIN and its kin. */
   async #describe(sql: string): Promise<Response> {
-    const step = stepOf(this.#planner, sql, {})
+    const step = await this.#stepOf(sql, {})
     if (step.kind === 'fault') throw step.error
     if (step.kind !== 'statement') return { params: [], cols: [], is_explain: false, is_readonly: true }
     const plan = checkInTransaction(this.#planner, statementIn(this.#connection.session, step).sql)
@@ -136,7 +141,7 @@ export class SqlStream {
   /** Runs the statements of a text up to the first failure. */
   async #sequence(text: string): Promise<void> {
     const steps = await mapInSlices(await statementsOf(text), (sql, at) =>
-      stepOf(this.#planner, sql, {}, at === 0 ? null : { type: 'ok', step: at - 1 }),
+      this.#stepOf(sql, {}, at === 0 ? null : { type: 'ok', step: at - 1 }),
     )
     for (const outcome of await runSteps(this.#connection, steps)) {
       if (outcome !== undefined && hasFailed(outcome)) throw outcome.error

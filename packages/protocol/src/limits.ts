@@ -46,6 +46,8 @@ export const LIMITS = {
   tablesPerToken: 100,
   /** Longest SQL text of one statement. */
   sqlBytes: 1024 * 1024,
+  /** Its words, values and signs. A larger limit on its length raises this one in proportion. */
+  sqlTokens: 200_000,
   /** SQLite's own default bound on bound parameters (https://sqlite.org/limits.html, SQLITE_MAX_VARIABLE_NUMBER). */
   parameters: 32_766,
   /** Tokens that the uses of generated columns may add to one write. SQLite takes tens of MiB to compile them. */
@@ -66,6 +68,8 @@ export const LIMITS = {
   requestMaxBytes: 20 * 1024 * 1024,
   /** Rows of one result; a larger one is an error that names this bound. */
   resultRows: 100_000,
+  /** Values of one result. A larger limit on its rows raises this one in proportion. */
+  resultValues: 2_000_000,
   /** Encoded result of one request. */
   resultBytes: 16 * 1024 * 1024,
   /** One part of a file that travels between a node and its caller; only the last one is shorter. */

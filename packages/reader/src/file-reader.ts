@@ -12,6 +12,7 @@ import { Turns } from './inline/turns.js'
 import { PageChecks } from './page-checks.js'
 import { ReaderPool, type ReaderPoolInit } from './process/reader-pool.js'
 import { ReadFailure } from './read-failure.js'
+import type { RewriteJob, RewriteOutcome } from './rewrite-job.js'
 import type { Times } from './times.js'
 import type { Caller, DatabaseFile, ReadJob, ReadOutcome, ReadStatement, ReadsJob } from './types.js'
 import { PrivateViews } from './views/private-views.js'
@@ -72,6 +73,11 @@ export class FileReader {
       if (results === 'new') void this.#admit(job.file, job.statements)
       return outcomes
     })
+  }
+
+  /** Lets a reader process rewrite a long statement. @throws ReadFailure `killed`, `unavailable`; the reason of the caller's signal @internal */
+  rewrite(job: RewriteJob, caller: Caller): Promise<RewriteOutcome> {
+    return this.#pool.read(job, caller.signal)
   }
 
   /** The rows of a read that ends in this process; undefined for any other read. @throws ReadFailure `moved` */

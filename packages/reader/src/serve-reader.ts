@@ -1,12 +1,12 @@
 import type { Duplex } from 'node:stream'
 import { Channel, type NoMethods, startWatchdog, streamPort, type Watched } from '@dbcluster/base'
 import { readFailure } from './connection.js'
-import { type ReaderMethods, type ReadResponse, SLOW_READ_MS } from './process/messages.js'
+import { type ReaderMethods, type ReadResponse, SLOW_READ_MS, type Task } from './process/messages.js'
 import { OpenFiles } from './process/open-files.js'
 import { readSchemaCopy } from './read-schema-copy.js'
 import { readTogether } from './read-together.js'
+import { runRewrite } from './rewrite-job.js'
 import { type Times, timed } from './times.js'
-import type { ReadJob, ReadsJob } from './types.js'
 import { VIEWS } from './views/messages.js'
 import { serveViews } from './views/serve-views.js'
 
@@ -28,9 +28,10 @@ export const serveReader = (stream: Duplex): void => {
 const serveReads = (stream: Duplex, watched: Watched): void => {
   const files = new OpenFiles()
 
-  const read = (job: ReadJob | ReadsJob): ReadResponse => {
+  const read = (job: Task): ReadResponse => {
     const times: Times = []
     try {
+      if ('rewrite' in job) return { type: 'result', result: watched(() => runRewrite(job)), times }
       if ('schema' in job) return { type: 'result', result: watched(() => readSchemaCopy(job)), times }
       const result = files.use(job.file, (open) =>
         watched(() =>
@@ -48,7 +49,7 @@ const serveReads = (stream: Duplex, watched: Watched): void => {
   }
 
   let isBehindSlowRead = false
-  const readOrSkip = (job: ReadJob | ReadsJob): ReadResponse => {
+  const readOrSkip = (job: Task): ReadResponse => {
     // Skip reads that were queued behind a slow one, so that the pool can give them to another process.
     if (isBehindSlowRead) return { type: 'skipped' }
     const startedMs = performance.now()

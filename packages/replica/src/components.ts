@@ -67,6 +67,8 @@ export interface DatabaseComponents {
     isDamaged(file: DatabaseFile): boolean
     /** Runs several reads in one call. Returns undefined if the reader cannot run them. The caller must then ask rqlited. */
     readTogether(job: ReadsJob, caller: Caller, times?: number[]): Promise<readonly ReadOutcome[] | undefined>
+    /** Rewrites long statements in another process. If undefined, this process does it. @internal */
+    readonly rewrite?: FileReader['rewrite']
     /** Provides private views of databases. If undefined, writes get no trial run, and open transactions run in rqlited. */
     readonly views: FileReader['views'] | undefined
   }

@@ -17,11 +17,12 @@ export const planAhead = (
   deadline: Deadline,
 ): Promise<SqlPlanner> | undefined => {
   const statements =
-    'statements' in operation ? operation.statements : operation.op === 'execute' ? [operation.statement] : []
+    'statements' in operation ? operation.statements : 'statement' in operation ? [operation.statement] : []
   if (statements.length > limits.statementsMax) return undefined
   if (statements.reduce((sum, { sql }) => sum + sql.length, 0) < LONG_FROM_CHARS) return undefined
   const outcomes = new Map<string, { readonly plan: StatementPlan } | { readonly error: unknown }>()
-  const remember = ({ sql }: { readonly sql: string }): void => {
+  const remember = async ({ sql }: { readonly sql: string }): Promise<void> => {
+    await planner.planAhead?.(sql, pause)
     try {
       if (!outcomes.has(sql)) outcomes.set(sql, { plan: planner.plan(sql) })
     } catch (error) {

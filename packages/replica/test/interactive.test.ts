@@ -87,6 +87,27 @@ describe.each([
 
   describeTemporaryTables(() => ({ world, replica: rqlited.replica }))
 
+  test('a long statement commits the random values and the time that it has shown', async () => {
+    const one = open()
+    const rows = Array(1_000).fill('(hex(randomblob(8)))')
+    const shown = await one.rows(`INSERT INTO notes (text) VALUES ${rows} RETURNING id, text, at`)
+    await one.commit()
+    expect(await read('SELECT id, text, at FROM notes ORDER BY id')).toEqual(shown)
+    expect(await read('SELECT count(DISTINCT text), count(DISTINCT at) FROM notes')).toEqual([[1_000, 1]])
+    await expect(execute(`INSERT INTO notes (text) VALUES ${rows}, (total_changes())`)).rejects.toMatchObject({
+      code: 'NONDETERMINISTIC_SQL',
+    })
+  })
+
+  test('a read makes the text that a write makes of a REAL', async () => {
+    const texts = "(amount / 3.0) || '', json_array(amount / 7.0)"
+    const one = open()
+    const written = await one.rows(`UPDATE accounts SET amount = 100 WHERE owner = 'ann' RETURNING ${texts}`)
+    await one.commit()
+    expect(written).toEqual([['33.3333333333333', '[14.2857142857143]']])
+    expect(await read(`SELECT ${texts} FROM accounts WHERE owner = 'ann'`)).toEqual(written)
+  })
+
   test('a transaction sees its own writes, and others see them after the commit', async () => {
     const one = open()
     expect(await one.rows(PAY, AMOUNTS)).toEqual([[70], [0]])

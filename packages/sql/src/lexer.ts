@@ -20,10 +20,10 @@ export const tokenize = (sql: string): readonly Token[] => {
   return tokens
 }
 
-/** The tokens that mean something: without white space and comments. */
-export const significantTokens = (sql: string): readonly Token[] => {
+/** The tokens that mean something: without white space and comments. @param countMax gives only the first ones */
+export const significantTokens = (sql: string, countMax = Number.POSITIVE_INFINITY): readonly Token[] => {
   const tokens: Token[] = []
-  for (let start = 0; start < sql.length; ) {
+  for (let start = 0; start < sql.length && tokens.length < countMax; ) {
     const { type, end } = tokenAt(sql, start)
     if (type !== 'space' && type !== 'comment') tokens.push({ type, start, end })
     start = end

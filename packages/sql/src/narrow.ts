@@ -3,11 +3,12 @@ import type { NarrowRights } from '@dbcluster/protocol/internal'
 import { foreignKeysPragma, hasNoEffect } from './connection-pragmas.js'
 import { asciiLower, isReservedName } from './identifier.js'
 import type { StatementPlan } from './plan.js'
-import type { SqlPlanner } from './planner.js'
+import { LONG_SQL_CHARS, type SqlPlanner } from './planner.js'
 import { refusal } from './refusals.js'
 import { insertShapeOf } from './syntax/insert-shape.js'
 import { child, childrenOf, contains, type Node, operandsOf } from './syntax/node.js'
-import { parse } from './syntax/parse.js'
+import { parse, parsing } from './syntax/parse.js'
+import { withPauses } from './syntax/steps.js'
 import type { Tree } from './syntax/tree.js'
 
 /** The names that a statement uses, in lower case. */
@@ -45,8 +46,20 @@ export const isSystemTable = (name: string): boolean => isReservedName(name) || 
 export const canonicalTables = (names: readonly string[]): string[] => [...new Set(names.map(asciiLower))].sort()
 
 /** The planner for a credential. For a narrow token, its `plan` throws `SQL_FORBIDDEN` for all but the rows of the token's tables. */
-export const plannerWithin = (planner: SqlPlanner, rights: NarrowRights | undefined): SqlPlanner =>
-  rights === undefined ? planner : { plan: (sql) => checked(planner.plan(sql), rights) }
+export const plannerWithin = (planner: SqlPlanner, rights: NarrowRights | undefined): SqlPlanner => {
+  if (rights === undefined) return planner
+  const reachAhead = async (sql: string, pause: () => Promise<void>): Promise<void> => {
+    await planner.planAhead?.(sql, pause)
+    const plan = planner.plan(sql)
+    if (!REACHES.has(plan)) reachOf(plan, await withPauses(parsing(plan.sql), pause))
+  }
+  return {
+    plan: (sql) => checked(planner.plan(sql), rights),
+    // `plan` throws the refusal again.
+    planAhead: (sql, pause) =>
+      sql.length < LONG_SQL_CHARS ? undefined : reachAhead(sql, pause).catch(() => undefined),
+  }
+}
 
 /**
  * The part of the check that needs the schema. Few statements have one.
@@ -94,10 +107,10 @@ const checked = (plan: StatementPlan, rights: NarrowRights): StatementPlan => {
 const isListed = (name: string, { tables }: NarrowRights): boolean => tables === undefined || tables.includes(name)
 
 /** @throws DbClusterError `SQL_FORBIDDEN` for what no narrow token may use */
-const reachOf = (plan: StatementPlan): Reach => {
+const reachOf = (plan: StatementPlan, given?: Tree): Reach => {
   const known = REACHES.get(plan)
   if (known !== undefined) return known
-  const tree = parse(plan.sql)
+  const tree = given ?? parse(plan.sql)
   const call = tree.all('call').find((node) => CLOSED_FUNCTIONS.test(tree.nameOf(node)))
   if (call !== undefined) throw closed(`call ${tree.nameOf(call)}()`)
   const objects = [...new Set(tree.all('objectName').flatMap((node) => objectOf(tree, node) ?? []))]

@@ -10,8 +10,9 @@ import { refusal, syntaxError } from './refusals.js'
 import { splitTokens } from './split.js'
 import { insertShapeOf } from './syntax/insert-shape.js'
 import { child, childrenOf } from './syntax/node.js'
-import { parse } from './syntax/parse.js'
+import { parsing } from './syntax/parse.js'
 import { isRecursive } from './syntax/queries.js'
+import { atOnce, type Steps } from './syntax/steps.js'
 import type { Tree } from './syntax/tree.js'
 import { computedColumnsOf } from './syntax/written-values.js'
 import type { Token } from './token.js'
@@ -57,7 +58,7 @@ export interface StatementPlan {
 
 /** Bounds that a statement is checked against. */
 export interface PlanLimits {
-  /** Longest statement, in bytes of UTF-8. @default 1 MiB (`LIMITS.sqlBytes`) */
+  /** Longest statement, in bytes of UTF-8. Each MiB allows `LIMITS.sqlTokens` tokens. @default 1 MiB (`LIMITS.sqlBytes`) */
   readonly sqlMaxBytes?: number
   /** Largest number of a parameter. @default 32766 (`LIMITS.parameters`) */
   readonly parametersMax?: number
@@ -71,10 +72,13 @@ export interface PlanLimits {
  * and for BEGIN and its kin, `SQL_MULTIPLE_STATEMENTS`, `SQL_TOO_LARGE`, and `SQL_ERROR` for
  * what is not understood; `details.offset` is the position, in UTF-16 code units
  */
-export const planStatement = (sql: string, limits: PlanLimits = {}): StatementPlan => {
+export const planStatement = (sql: string, limits: PlanLimits = {}): StatementPlan => atOnce(planning(sql, limits))
+
+/** The steps of {@link planStatement}. */
+export function* planning(sql: string, limits: PlanLimits): Steps<StatementPlan> {
   const { sqlMaxBytes = LIMITS.sqlBytes, parametersMax = LIMITS.parameters } = limits
   checkText(sql, sqlMaxBytes)
-  const tokens = onlyStatement(sql)
+  const tokens = onlyStatement(sql, Math.floor(LIMITS.sqlTokens * Math.max(1, sqlMaxBytes / LIMITS.sqlBytes)))
   const standIn = pragmaStandIn(new Cursor(sql, tokens))
   if (standIn !== undefined) return planStatement(standIn)
   const cursor = new Cursor(sql, tokens)
@@ -82,9 +86,12 @@ export const planStatement = (sql: string, limits: PlanLimits = {}): StatementPl
   if (explain) cursor.accept('QUERY', 'PLAN')
   if (!FIRST_KEYWORDS.has(cursor.keyword())) throw refusedVerb(cursor)
   const setsPragma = cursor.accept('PRAGMA') && readPragma(cursor)
-  const tree = parse(sql, tokens)
+  yield
+  const tree = yield* parsing(sql, tokens)
+  yield
   const verb = checkedVerb(tree)
   refuseForbiddenNames(tree, limits.isStored === true && tree.root.kind === 'createTrigger')
+  yield
   const kind = explain ? 'read' : setsPragma ? 'ddl' : (KINDS[verb] ?? 'ddl')
   const parameters = numberParameters(sql, tokens, parametersMax)
   if (kind === 'ddl' && parameters.count > 0 && !isFromQuery(tree)) {
@@ -143,8 +150,12 @@ const checkText = (sql: string, sqlMaxBytes: number): void => {
 }
 
 /** The tokens of the one statement of a text. */
-const onlyStatement = (sql: string): readonly Token[] => {
-  const tokens = significantTokens(sql)
+const onlyStatement = (sql: string, tokensMax: number): readonly Token[] => {
+  const tokens = significantTokens(sql, tokensMax + 1)
+  if (tokens.length > tokensMax) {
+    const message = `the statement has more than ${tokensMax} words, values and signs, the limit`
+    throw refusal('SQL_TOO_LARGE', message, 'split its rows or its list into several statements of one transaction')
+  }
   const [range, second] = splitTokens(sql, tokens)
   if (range === undefined) {
     throw refusal('SQL_ERROR', 'there is no statement', 'the text is empty, or holds only comments and semicolons')

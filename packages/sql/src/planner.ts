@@ -3,8 +3,9 @@ import { readingOwnersApplicationId } from './application-id.js'
 import { originalDefinition } from './determinism/original-definition.js'
 import { withoutSeries } from './generate-series.js'
 import { withNames } from './parameters.js'
-import { type PlanLimits, planStatement, type StatementPlan } from './plan.js'
+import { type PlanLimits, planning, planStatement, type StatementPlan } from './plan.js'
 import { refusal } from './refusals.js'
+import { withPauses } from './syntax/steps.js'
 import { withoutLimit } from './write-limit.js'
 
 /** Settings of a planner. */
@@ -17,21 +18,42 @@ export interface SqlPlannerInit extends PlanLimits {
 
 /** Plans statements, and remembers. */
 export interface SqlPlanner {
-  /** The plan of a text. Refusals are not remembered. @throws DbClusterError as `planStatement` does */
+  /** The plan of a text. @throws DbClusterError as `planStatement` does */
   plan(sql: string): StatementPlan
+  /**
+   * Plans a long text in steps, so that the next call of `plan` need not hold the event loop.
+   * @returns undefined for a text that needs none. It never rejects
+   * @internal
+   */
+  planAhead?(sql: string, pause: () => Promise<void>): Promise<void> | undefined
 }
+
+/** Less SQL is planned within 50 ms. */
+export const LONG_SQL_CHARS = 32 * 1024
 
 /** A planner with a cache by text, of which the least recently used goes first. */
 export const createSqlPlanner = (init: SqlPlannerInit = {}): SqlPlanner => {
   const { maxEntries = 1_000, maxBytes = 16 * 1024 * 1024, ...limits } = init
   const plans = new LruMap<StatementPlan>(maxEntries, { size: { max: maxBytes, of: estimateBytes } })
+  /** The last long text that {@link SqlPlanner.planAhead} has refused. */
+  let refused: { readonly sql: string; readonly error: unknown } | undefined
+  const keep = (sql: string, given: StatementPlan): StatementPlan => {
+    const plan = readingOwnersApplicationId(withoutSeries(asWritten(given, limits), limits), limits)
+    plans.set(sql, plan)
+    return plan
+  }
   return {
     plan: (sql) => {
-      const known = plans.get(sql)
-      if (known !== undefined) return known
-      const plan = readingOwnersApplicationId(withoutSeries(planAsWritten(sql, limits), limits), limits)
-      plans.set(sql, plan)
-      return plan
+      if (sql === refused?.sql) throw refused.error
+      return plans.get(sql) ?? keep(sql, planStatement(sql, limits))
+    },
+    planAhead: (sql, pause) => {
+      if (sql.length < LONG_SQL_CHARS || plans.peek(sql) !== undefined) return undefined
+      return withPauses(planning(sql, limits), pause)
+        .then((plan) => void keep(sql, plan))
+        .catch((error: unknown) => {
+          refused = { sql, error }
+        })
     },
   }
 }
@@ -40,8 +62,7 @@ export const createSqlPlanner = (init: SqlPlannerInit = {}): SqlPlanner => {
  * Later steps take the stored form out of a definition. A forged one could turn comments into SQL there, so all checks get the
  * text without it.
  */
-const planAsWritten = (sql: string, limits: PlanLimits): StatementPlan => {
-  const plan = planStatement(sql, limits)
+const asWritten = (plan: StatementPlan, limits: PlanLimits): StatementPlan => {
   // No schema is at hand, so the key is taken for a rowid.
   const explained = plan.explain ? withoutLimit(plan, new Map()) : undefined
   if (explained !== undefined) return withNames(planStatement(explained, limits), plan)

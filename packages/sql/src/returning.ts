@@ -32,7 +32,11 @@ interface Item {
 /** ORMs send the same text with each insert. A clause lives as long as its plan. */
 const CLAUSES = new WeakMap<StatementPlan, Clause>()
 
-const clauseOf = (plan: StatementPlan): Clause => {
+/** Saves the parse of a plan whose clause another process has found. */
+export const rememberClause = (plan: StatementPlan, clause: Clause): void => void CLAUSES.set(plan, clause)
+
+/** The RETURNING clause of a statement, parsed once. */
+export const clauseOf = (plan: StatementPlan): Clause => {
   const known = CLAUSES.get(plan)
   if (known !== undefined) return known
   const { sql, target = '' } = plan

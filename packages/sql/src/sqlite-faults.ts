@@ -72,6 +72,7 @@ const FAULTS: readonly SqliteFault[] = [
 export const refusingSqliteFaults = (planner: SqlPlanner, oldestSqlite: () => string | undefined): SqlPlanner => {
   const known = new WeakMap<StatementPlan, readonly Reached[]>()
   return {
+    planAhead: (sql, pause) => planner.planAhead?.(sql, pause),
     plan: (sql) => {
       const plan = planner.plan(sql)
       let reached = known.get(plan)

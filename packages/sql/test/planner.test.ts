@@ -64,6 +64,19 @@ describe('the plan cache', () => {
     }
   })
 
+  test('plans a long text in steps, and then answers with that plan or refusal', async () => {
+    const planner = createSqlPlanner()
+    const sql = `SELECT 1 IN (${Array(15_000).fill('1+1')})`
+    let pauses = 0
+    const pause = async () => void pauses++
+    await planner.planAhead?.(sql, pause)
+    expect(pauses).toBeGreaterThan(5)
+    expect([planner.planAhead?.(sql, pause), planner.plan(sql).verb]).toEqual([undefined, 'SELECT'])
+    await planner.planAhead?.(`${sql})`, pause)
+    expect(() => planner.plan(`${sql})`)).toThrow(withCode('SQL_ERROR'))
+    expect(() => planner.plan(`SELECT 1 IN (${Array(100_000).fill(1)})`)).toThrow(withCode('SQL_TOO_LARGE'))
+  })
+
   test('costs microseconds for a known text', () => {
     const planner = createSqlPlanner()
     const sql = 'INSERT INTO users (name, email, created_at) VALUES (:name, :email, :created_at) RETURNING id'

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto'
 import type { SqlArgs } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
+import { preparedStatement } from '../src/determinism/prepared-statement.js'
 import { bindTyped, knownSchemaOf, planStatement } from '../src/index.js'
-import { preparedStatement } from '../src/internal.js'
 
 const schemaWith = (column: string) =>
   knownSchemaOf([{ type: 'table', name: 't', table: 't', sql: `CREATE TABLE t (a, ${column})` }])

@@ -62,15 +62,19 @@ const pipeline: Perform = (target, body) => {
   const { transport, caller, planner } = target
   const given = readPipeline(body)
   const statement = singleStatementOf(given)
+  const onStream = (): Promise<string> => answerPipeline(open(target, given.baton), given.requests).then(writeInSlices)
   if (statement !== undefined) {
     const { database, credential } = caller
     const query = { op: 'query', database, statement, json: 'arrays' } as const
     const read = MAY_READ.test(statement.sql) ? transport.readNow?.(query, credential, LIBSQL_VALUES) : undefined
     if (read !== undefined) return writeSingleRead(read.result, read.meta.durationMs)
-    const plan = planOf(planner, statement.sql)
-    if (plan !== undefined) return runAtNodes(target, isRead(plan) ? query : { op: 'execute', database, statement })
+    const run = (): Promise<string> => {
+      const plan = planOf(planner, statement.sql)
+      return plan ? runAtNodes(target, isRead(plan) ? query : { op: 'execute', database, statement }) : onStream()
+    }
+    return planner.planAhead?.(statement.sql, pause)?.then(run) ?? run()
   }
-  return answerPipeline(open(target, given.baton), given.requests).then(writeInSlices)
+  return onStream()
 }
 
 const runAtNodes = (target: Target, operation: OperationOf<'query' | 'execute'>): Promise<string> =>

@@ -38,6 +38,7 @@ export const withIdempotencyKey = (operation: Operation, headers: RequestHeaders
 export const refusingKeyedWrites = (planner: SqlPlanner, headers: RequestHeaders): SqlPlanner => {
   if (headers.get(HEADER) === null) return planner
   return {
+    ...planner,
     plan: (sql) => {
       const plan = planner.plan(sql)
       if (isRead(plan)) return plan

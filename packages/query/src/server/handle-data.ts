@@ -42,7 +42,7 @@ export interface Handled {
 export const handleData = async (node: QueryNode, context: RequestContext, given: DataOperation): Promise<Handled> => {
   const { principal, deadline } = context
   // It comes first, because the database's record may change meanwhile.
-  const planning = planAhead(node, given, deadline)
+  const planning = planAhead(checksFor(node, undefined, principal), given, deadline)
   const own = planning === undefined ? node : { planner: await planning, limits: node.limits }
   if (planning !== undefined) await checkStillListed(node, context, given.database)
   const known = node.coordinator.database(internalName(principal.app, given.database))

@@ -19,7 +19,7 @@ import {
   withIntegerArguments,
 } from '@dbcluster/replica'
 import { plannerWithoutForeignKeys, type SqlPlanner } from '@dbcluster/sql'
-import { plannerWithin, schemaCheckOf } from '@dbcluster/sql/internal'
+import { LONG_SQL_CHARS, plannerWithin, schemaCheckOf } from '@dbcluster/sql/internal'
 import { isPeek } from '../routing/peek.js'
 import type { NodeComponents } from './components.js'
 import { Meter } from './count-usage.js'
@@ -50,13 +50,17 @@ const MAY_READ = /^(?!\s*(?:insert|update|delete|replace|create|drop|alter)\b)/i
 /** The consistency of an operation that a serving process may be able to answer; undefined if only the node can. */
 export const leasedLevel = (operation: Operation): Consistency | undefined => {
   // A lease keeps the database awake, which a peek must not do.
-  if (operation.op === 'query') return isPeek(operation) ? undefined : consistencyOf(operation)
+  if (operation.op === 'query')
+    return isPeek(operation) || isLong([operation.statement]) ? undefined : consistencyOf(operation)
   // A lease proves only the scope `read`. `execute` needs a higher scope, even for a SELECT.
   if (operation.op !== 'batch' && operation.op !== 'transaction') return undefined
-  return (operation.statements as readonly Statement[]).every(({ sql }) => MAY_READ.test(sql))
-    ? consistencyOf(operation)
-    : undefined
+  const statements = operation.statements as readonly Statement[]
+  return statements.every(({ sql }) => MAY_READ.test(sql)) && !isLong(statements) ? consistencyOf(operation) : undefined
 }
+
+/** Only the node plans a long request in steps. */
+const isLong = (statements: readonly Pick<Statement, 'sql'>[]): boolean =>
+  statements.reduce((sum, { sql }) => sum + sql.length, 0) >= LONG_SQL_CHARS
 
 const NEVER_ABORTED: Caller = { signal: new AbortController().signal }
 

@@ -4,7 +4,7 @@ import type { FileReader, ReadStatement } from '@dbcluster/reader'
 import type { MoveReason } from '@dbcluster/reader/internal'
 import { boundRead, withIntegerArguments } from '@dbcluster/replica'
 import { readsCatalog, type StatementPlan } from '@dbcluster/sql'
-import { plannerWithin, schemaCheckOf } from '@dbcluster/sql/internal'
+import { LONG_SQL_CHARS, plannerWithin, schemaCheckOf } from '@dbcluster/sql/internal'
 import type { GrantedLease } from './grant-lease.js'
 import type { LeasedReadComponents } from './leased-read.js'
 
@@ -56,6 +56,7 @@ export const readNow = (
   if (operation.peek === true || (consistency !== 'weak' && consistency !== 'none')) return 'consistency'
 
   if (lease === undefined) return 'lease'
+  if (operation.statement.sql.length >= LONG_SQL_CHARS) return 'size'
   const { file, account, servedBy, rate } = lease
 
   const { statement: given } = lease.integerArguments ? withIntegerArguments(operation) : operation

@@ -127,6 +127,7 @@ export const testReader = (): FileReader => {
 export const readerWithViews = (hasViews: () => boolean): QueryComponents['reader'] => ({
   read: (...job) => testReader().read(...job),
   readTogether: (...job) => testReader().readTogether(...job),
+  rewrite: (...job) => testReader().rewrite(...job),
   schemaVersion: (file) => testReader().schemaVersion(file),
   copy: async () => undefined,
   get views() {

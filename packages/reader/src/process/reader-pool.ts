@@ -2,9 +2,10 @@ import { hasShare } from '@dbcluster/base'
 import type { JsonRows } from '@dbcluster/protocol'
 import { openFilesMax } from '../open-files-max.js'
 import { ReadFailure } from '../read-failure.js'
+import type { RewriteJob, RewriteOutcome } from '../rewrite-job.js'
 import type { Times } from '../times.js'
 import type { DatabaseFile, ReadJob, ReadOutcome, ReadsJob } from '../types.js'
-import { SLOW_READ_MS } from './messages.js'
+import { type Outcome, SLOW_READ_MS, type Task } from './messages.js'
 import { type Job, ReaderProcess, released } from './reader-process.js'
 
 /** The most reads in one batch for a process. */
@@ -69,11 +70,8 @@ export class ReaderPool {
   /** @throws ReadFailure; the reason of `signal`, whose end also ends the read */
   read(request: ReadJob, signal: AbortSignal, times?: Times): Promise<JsonRows>
   read(request: ReadsJob, signal: AbortSignal, times?: Times): Promise<readonly ReadOutcome[]>
-  read(
-    request: ReadJob | ReadsJob,
-    signal: AbortSignal,
-    times: Times = [],
-  ): Promise<JsonRows | readonly ReadOutcome[]> {
+  read(request: RewriteJob, signal: AbortSignal): Promise<RewriteOutcome>
+  read(request: Task, signal: AbortSignal, times: Times = []): Promise<Outcome> {
     return new Promise((resolve, reject) => {
       if (signal.aborted) return reject(signal.reason as Error)
       const onAbort = (): void => {

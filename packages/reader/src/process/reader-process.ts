@@ -1,10 +1,8 @@
 import { Child, LruMap, type NoMethods } from '@dbcluster/base'
-import type { JsonRows } from '@dbcluster/protocol'
 import { ReadFailure } from '../read-failure.js'
 import type { Times } from '../times.js'
-import type { ReadJob, ReadOutcome, ReadsJob } from '../types.js'
 import { describeExit, isCausedByStatement } from './exit-cause.js'
-import { type ReaderMethods, type ReadResponse, SLOW_READ_MS } from './messages.js'
+import { type Outcome, type ReaderMethods, type ReadResponse, SLOW_READ_MS, type Task } from './messages.js'
 
 /** Rows pass through the heap of a process. */
 const HEAP_MIB = 256
@@ -16,8 +14,8 @@ const ABANDONED_LIMIT_MS = 100
 
 /** One read, and the caller that waits for it. */
 export interface Job {
-  readonly read: ReadJob | ReadsJob
-  readonly settle: (outcome: JsonRows | readonly ReadOutcome[] | ReadFailure) => void
+  readonly read: Task
+  readonly settle: (outcome: Outcome | ReadFailure) => void
   readonly times: Times
   /** How often its process ended while it was being read. */
   lost: number

@@ -1,4 +1,4 @@
-import { DbClusterError, type JsonRows, type RowsResult, toDbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, type JsonRows, LIMITS, type RowsResult, toDbClusterError } from '@dbcluster/protocol'
 import type { Caller, ReadFailure, ReadJob, ReadStatement, ReadsJob } from '@dbcluster/reader'
 import { statementError } from '@dbcluster/rqlite'
 import type { CheckedStatement } from '../check-statements.js'
@@ -56,7 +56,7 @@ export const read = async (
         deadline,
         times,
       )
-      return rows && [rows]
+      return rows && [withinValues(rows, limits.rowsMax)]
     }
     const task = { file, statements, limits, stopsAtFailure }
     const outcomes = await reader.readTogether?.(schema === undefined ? task : { schema, ...task }, deadline, times)
@@ -67,6 +67,13 @@ export const read = async (
   } finally {
     noteOwnTimes(checked, times)
   }
+}
+
+/** A short value takes two bytes of JSON, but far more time and memory once it is parsed. The results of several statements count that in their size. */
+const withinValues = (rows: JsonRows, rowsMax: number): JsonRows => {
+  const valuesMax = LIMITS.resultValues * Math.max(1, rowsMax / LIMITS.resultRows)
+  if (rows.count * rows.columns.length <= valuesMax) return rows
+  throw tooLarge(`more than ${valuesMax} values, the limit`, false)
 }
 
 /** Returns a source for the node's own reads. */
@@ -87,7 +94,8 @@ export const readOne = async (
 
 const sqliteError = (message: string): DbClusterError => explainMarker(withoutIndex(statementError(message, 0)))
 
-const isReadFailure = (error: unknown): error is ReadFailure =>
+/** By its name, because a bundle may hold the class twice. */
+export const isReadFailure = (error: unknown): error is ReadFailure =>
   typeof error === 'object' && error !== null && 'name' in error && error.name === 'ReadFailure'
 
 const failedRead = (

@@ -6,7 +6,6 @@ import {
   alterColumn,
   altersColumn,
   applicationIdWrites,
-  type BoundPlan,
   calledFunctions,
   checkReferences,
   checkTemporaryName,
@@ -36,7 +35,6 @@ import {
   followLosses,
   mayBeMended,
   poolNeedOf,
-  preparedStatement,
   showsEarlierRowid,
   UUID_FUNCTIONS,
   usesPool,
@@ -44,13 +42,14 @@ import {
 import type { CheckedStatement } from '../check-statements.js'
 import { STAR } from '../entries/exact-rows.js'
 import type { Execution } from '../execution.js'
-import { atStatement, readFailure } from '../failures.js'
+import { atIndex, readFailure } from '../failures.js'
 import { knownSchema } from '../lookups/known-schema.js'
 import type { Atomicity } from '../program.js'
 import { needsColumns } from '../reads/describe.js'
 import { checkDrawn, MAY_FAIL_ON_ROWS, mayDraw, movesDefaults } from './guesses.js'
 import { RetryHints } from './retry-hints.js'
 import { FIRST_STATE, type RewriteState, withLossCheck } from './rewrite-state.js'
+import { rewriteStatement } from './rewrite-statement.js'
 
 const NOTHING_KNOWN: KnownSchema = new Map()
 
@@ -161,7 +160,7 @@ export class Rewriter {
       ? statements.findLastIndex(({ plan }) => plan.isInsert || plan.verb === 'CREATE TRIGGER')
       : -1
     const lastStar = isBatch ? statements.findLastIndex((one) => needsColumns(one) && STAR.test(one.plan.sql)) : -1
-    const rewriteOne = (statement: CheckedStatement, index: number): CheckedStatement => {
+    const rewriteOne = async (statement: CheckedStatement, index: number): Promise<CheckedStatement> => {
       const shown = (given: StatementPlan): StatementPlan => {
         const mayFindOwn = hides || (isRead(given) && /table_list|temp/i.test(given.sql))
         const plan = mayFindOwn ? withoutHiddenTable(given, limits) : given
@@ -185,7 +184,8 @@ export class Rewriter {
         return Object.assign({}, statement, { plan: { ...statement.plan, sql }, check, after, given: statement })
       }
       if (!isFixed(statement)) {
-        const { plan, args } = hasWrites || keepsRandom ? dialect.rewrite(statement, schema) : statement
+        const { plan, args } =
+          hasWrites || keepsRandom ? await rewriteStatement(this.execution, statement, { dialect, schema }) : statement
         return Object.assign({}, statement, { plan: shown(plan), args, writtenSql })
       }
       if (statement.temporary && 'creates' in statement.temporary)
@@ -196,14 +196,14 @@ export class Rewriter {
       const hints = poolNeed !== undefined || mayDraw(statement.plan) ? this.#hintsOf(index) : undefined
       hints?.guess(this.#failures, drawing)
       const { randomNeeds, randomGuessBytes, triggers, definitions } = hints ?? {}
-      const moment = statement.moment?.() ?? { nowMs: this.execution.database.time.nowMs(), randomBytes }
-      const context = { schema, past, limits, keepsRandom, randomNeeds, randomGuessBytes, ...moment }
-      const fix = (bound: BoundPlan) => preparedStatement(bound, context)
-      const made = dialect.rewriteAndFix(statement, schema, fix)
+      const moment = statement.moment?.() ?? { nowMs: database.time.nowMs(), randomBytes }
+      const { nowMs, randomBytes: draw } = moment
+      const fixed = { past, limits, keepsRandom, randomNeeds, randomGuessBytes, nowMs, randomBytes: draw }
+      const made = await rewriteStatement(this.execution, statement, { dialect, schema, moment: fixed })
       const poolBytes = poolNeed && hints ? hints.poolBytes(poolNeed, this.#failures) : 0
       drawn += made.randomBytes + poolBytes
       checkDrawn(drawn)
-      const pool = poolNeed && fillPool(moment.randomBytes(poolBytes), poolNeed)
+      const pool = poolNeed && fillPool(draw(poolBytes), poolNeed)
       const plan = shown(made.plan)
       if (transaction) past = pastAfter(past, plan, schema)
       const setsRowid = surelyInserts(plan, schema)
@@ -255,16 +255,15 @@ export class Rewriter {
         willFail,
       })
     }
-    const rewriteOrRefuse = (statement: CheckedStatement, index: number): CheckedStatement =>
-      atStatement(index, () => {
-        try {
-          return rewriteOne(staysOnView(statement) ? withVectorSearch(statement, schema, false) : statement, index)
-        } catch (error) {
-          if (!(isBatch || staysOnView(statement)) || !isDbClusterError(error) || !FAILS_ALONE.has(error.code))
-            throw error
-          return Object.assign({}, statement, { refusal: error })
-        }
-      })
+    const rewriteOrRefuse = async (statement: CheckedStatement, index: number): Promise<CheckedStatement> => {
+      try {
+        return await rewriteOne(staysOnView(statement) ? withVectorSearch(statement, schema, false) : statement, index)
+      } catch (error) {
+        if (!isDbClusterError(error)) throw error
+        if (!(isBatch || staysOnView(statement)) || !FAILS_ALONE.has(error.code)) throw atIndex(error, index)
+        return Object.assign({}, statement, { refusal: error })
+      }
+    }
     const rewritten = await mapInSlices(statements, rewriteOrRefuse, this.execution.deadline)
     this.#state = { schema: schema === NOTHING_KNOWN ? undefined : schema, past, hasWrites, hides, drawn, losses }
     if (drawn > first.drawn) this.#drawing = rewritten.filter((one) => one.drawnBytes || one.fillsPool).length

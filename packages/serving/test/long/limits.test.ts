@@ -55,7 +55,7 @@ afterAll(async () => {
 type Measured = Cost & { readonly code: string }
 
 /** Sends one request. @returns its cost, and the code of its first error or `ok` */
-const runOnce = async ({ request, schema, stored, isRemote }: Row, size: number): Promise<Measured> => {
+const runOnce = async ({ opening, request, schema, stored, isRemote }: Row, size: number): Promise<Measured> => {
   const [path, body] = request(size)
   const url = await send({ type: 'prepare', schema: schema?.(size), stored: stored?.(size), isRemote })
   const post = async (text: string): Promise<string> => {
@@ -65,7 +65,11 @@ const runOnce = async ({ request, schema, stored, isRemote }: Row, size: number)
   // The first request of a route compiles its validators.
   await post('{}')
   await send({ type: 'begin' })
-  const response = await post(body)
+  let response = ''
+  for (const [, text] of [...(opening?.(size) ?? []), [path, body]]) {
+    response = await post(text.replace('BATON', /"baton":"([^"]*)"/.exec(response)?.[1] ?? ''))
+  }
+
   const cost = (await send({ type: 'end' })) as Cost
   return { ...cost, code: /"code":"(\w+)"/.exec(response)?.[1] ?? 'ok' }
 }

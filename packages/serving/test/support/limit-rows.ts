@@ -1,4 +1,5 @@
 import { LIMITS } from '@dbcluster/protocol'
+import { significantTokens } from '@dbcluster/sql'
 
 /** A path and a body. */
 export type Request = readonly [path: string, body: string]
@@ -10,6 +11,8 @@ export interface Row {
   schema?(size: number): readonly string[]
   /** SQL that then goes straight to rqlited. */
   stored?(size: number): readonly string[]
+  /** Requests of libSQL that come first. Each later request gets the baton for the text `BATON`. */
+  opening?(size: number): readonly Request[]
   request(size: number): Request
   /** The error up to the limit, if the request is invalid. */
   readonly within?: string
@@ -70,6 +73,7 @@ const withNumber = (digits: string, [path, body]: Request): Request => [path, bo
 const libsql = (name: string, body: object): Request => [`/db/users/${name}`, JSON.stringify(body)]
 const pipeline = (...requests: readonly object[]): Request =>
   libsql('v3/pipeline', { requests: [...requests, { type: 'close' }] })
+const onStream = (...requests: readonly object[]): Request => libsql('v3/pipeline', { baton: 'BATON', requests })
 const execute = (sql: string, args?: readonly unknown[]) => ({ type: 'execute', stmt: { sql, args } })
 const integer = (value: number) => ({ type: 'integer', value: String(value) })
 const insert = (at: number) => ({ sql: 'INSERT INTO t VALUES (?)', args: [integer(at)] })
@@ -87,15 +91,30 @@ const chain = (statements: readonly object[]) => {
 /** A read of rows with 20 small values, each of which counts as 9 bytes. */
 const wide = (bytes: number): string =>
   COUNT.replace('?', `${Math.ceil(bytes / 180)}`).replace('SELECT i FROM', `SELECT ${Array(20).fill('1')} FROM`)
+/** A read of rows with 100 values of one digit. */
+const tiny = (rows: number): string =>
+  COUNT.replace('?', `${rows}`).replace('SELECT i FROM', `SELECT ${Array(100).fill('1')} FROM`)
 /** Each operator is a level. SQLite folds an AND with 0, and so accepts more than its own 1,000. */
 const nested = (depth: number): string => `DELETE FROM t WHERE 0${' AND 0'.repeat(depth - 3)}`
 
+/** A statement with about so many tokens. Past the limit it has a part more, and otherwise none too many. */
+const ofTokens = (size: number, head: string, part: string, tail: string): string => {
+  const [own, each] = [significantTokens(head + tail).length, significantTokens(part).length]
+  return head + part.repeat((size > LIMITS.sqlTokens ? Math.ceil : Math.floor)((size - own) / each)) + tail
+}
+const rowsOf = (size: number, row: string, tail = ''): string =>
+  ofTokens(size, 'INSERT INTO t (a) VALUES ', `(${row}),`, `(1)${tail}`)
+const WITH_DEFAULT = { schema: () => ['CREATE TABLE t (a, b DEFAULT CURRENT_TIMESTAMP)'] }
+
+const TOKENS = { limit: LIMITS.sqlTokens, past: 'SQL_TOO_LARGE' }
 const ARGUMENTS = { limit: LIMITS.argumentsPerRequest, past: 'REQUEST_TOO_LARGE' }
 /** The request that closes the stream counts too. */
 const STEPS = { limit: LIMITS.libsqlSteps - 1, past: 'REQUEST_TOO_LARGE' }
 /** Whole rows of {@link wide}. A single query counts the shorter JSON of such values, and so is not at its limit yet. */
 const WIDE_BYTES = LIMITS.resultBytes - (LIMITS.resultBytes % 180)
 const RESULT = { limit: LIMITS.resultBytes, past: 'RESULT_TOO_LARGE' }
+/** Rows of {@link tiny}. */
+const TINY = { limit: LIMITS.resultValues / 100, past: 'RESULT_TOO_LARGE' }
 const BODY = { limit: LIMITS.requestBytes - 200, past: 'REQUEST_TOO_LARGE' }
 const STATEMENTS = { limit: LIMITS.statementsPerRequest, past: 'REQUEST_TOO_LARGE' }
 const TEXT = { limit: LIMITS.sqlBytes, past: 'SQL_TOO_LARGE' }
@@ -107,6 +126,11 @@ const bodyBytes = (size: number): number => (size > BODY.limit ? size + 200 : si
 export const ROWS: Readonly<Record<string, Row>> = {
   'a body with one text': {
     ...BODY,
+    request: (size) => exec('INSERT INTO t VALUES (?)', ['x'.repeat(bodyBytes(size))]),
+  },
+  'a body with one text, from another node': {
+    ...BODY,
+    isRemote: true,
     request: (size) => exec('INSERT INTO t VALUES (?)', ['x'.repeat(bodyBytes(size))]),
   },
   'numbers where queries belong': {
@@ -156,6 +180,38 @@ export const ROWS: Readonly<Record<string, Row>> = {
     ...TEXT,
     within: 'SQL_ERROR',
     request: (size) => exec(padded("INSERT INTO t VALUES ('", 'x', ')', size)),
+  },
+  'tokens of a list': { ...TOKENS, request: (size) => exec(ofTokens(size, 'DELETE FROM t WHERE a IN (', '1,', '1)')) },
+  'tokens of a list in a read': {
+    ...TOKENS,
+    request: (size) => api('query', { sql: ofTokens(size, "SELECT a || '' FROM t WHERE a IN (", '1,', '1)') }),
+  },
+  'tokens of sums': { ...TOKENS, request: (size) => exec(rowsOf(size, '1+1')) },
+  'tokens of calls that rqlited lacks': {
+    ...TOKENS,
+    early: 'ok',
+    within: 'SQL_TOO_LARGE',
+    request: (size) => exec(rowsOf(size, 'floor(1)')),
+  },
+  'tokens of times, in an open transaction': {
+    ...TOKENS,
+    request: (size) => api('interact', { queries: [rowsOf(size, "date('now')")], immediate: true, end: 'commit' }),
+  },
+  'tokens of a view': {
+    schema: () => [],
+    ...TOKENS,
+    request: (size) => exec(ofTokens(size, 'CREATE VIEW v AS SELECT 1 IN (', '1,', '1)')),
+  },
+  'tokens with a syntax error at the end': {
+    ...TOKENS,
+    within: 'SQL_ERROR',
+    request: (size) => exec(rowsOf(size, '1+1', ' x')),
+  },
+  'libSQL: tokens of random values': { ...TOKENS, request: (size) => pipeline(execute(rowsOf(size, 'randomblob(1)'))) },
+  'parameters of rows that omit a default time': {
+    ...PARAMETERS,
+    ...WITH_DEFAULT,
+    request: (size) => exec(`INSERT INTO t (a) VALUES ${Array(size).fill('(?)')} RETURNING b`, times(size, Number)),
   },
   parameters: {
     ...PARAMETERS,
@@ -215,6 +271,8 @@ export const ROWS: Readonly<Record<string, Row>> = {
       }),
   },
   'a result with many values': { limit: WIDE_BYTES, request: (size) => api('query', { sql: wide(size) }) },
+  'a result with the shortest values': { ...TINY, request: (size) => api('query', { sql: tiny(size) }) },
+  'libSQL: a result with the shortest values': { ...TINY, request: (size) => pipeline(execute(tiny(size))) },
   'a result with many values, from another node': {
     ...RESULT,
     limit: WIDE_BYTES,
@@ -238,6 +296,14 @@ export const ROWS: Readonly<Record<string, Row>> = {
   'libSQL: a statement with many rows': {
     ...TEXT,
     request: (size) => pipeline(execute(padded('INSERT INTO t VALUES ', "('some words of a row'),", '(1)', size))),
+  },
+  'libSQL: the commit of a transaction with the most texts': {
+    limit: LIMITS.requestMaxBytes - 1_000,
+    opening: (size) => [
+      libsql('v3/pipeline', { requests: [execute('BEGIN IMMEDIATE')] }),
+      ...times(4, () => onStream(execute('INSERT INTO t VALUES (?)', [{ type: 'text', value: 'x'.repeat(size / 4) }]))),
+    ],
+    request: () => onStream(execute('COMMIT'), { type: 'close' }),
   },
   'libSQL: steps of a transaction': { ...STATEMENTS, request: (size) => pipeline(chain(times(size, insert))) },
   'libSQL: steps that all differ': {

@@ -30,7 +30,11 @@ const CLEAN_HEAP_BYTES = 80 * 1024 ** 2
 
 const openDatabase = async (schema: readonly string[]) => {
   const rqlited = await startReplica()
-  const world = createWorld({ replicas: { app_users: rqlited.replica }, records: [recordOf('app_users')] })
+  const world = createWorld({
+    replicas: { app_users: rqlited.replica },
+    records: [recordOf('app_users')],
+    planner: { maxEntries: 1 },
+  })
   const run = (all: readonly string[]): Promise<unknown> =>
     world.result(
       { op: 'transaction', database: 'users', statements: all.map((sql) => ({ sql })) },

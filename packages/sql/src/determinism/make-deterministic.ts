@@ -133,7 +133,7 @@ export const surelyInserts = ({ insertsEachRow, target }: StatementPlan, schema:
   insertsEachRow && schema.get(asciiLower(target ?? ''))?.surelyInserts === true
 
 /** A cheap look at the text: whether any of the names this is about could be in it. */
-const mayBeVolatile = ({ kind, sql }: StatementPlan): boolean =>
+export const mayBeVolatile = ({ kind, sql }: StatementPlan): boolean =>
   VOLATILE.test(sql) || MAY_BE_RANDOM.test(sql) || (kind === 'ddl' && /trigger|default/i.test(sql))
 
 /** Many columns have date or time in their names, so a parenthesis or a comment must follow these words. */

@@ -2,6 +2,7 @@ import { DbClusterError } from '@dbcluster/protocol'
 import { createEngine, keywordDefs, type LalrPopped, parserDefs, type Span, type TokenId } from 'sqlite3-parser'
 import type { Node, NodeKind } from './node.js'
 import { type Step, shapeOf } from './shapes.js'
+import type { Steps } from './steps.js'
 
 /*
  * The only file that knows `sqlite3-parser`. It uses the tables that the library generates from SQLite's grammar, and its engine.
@@ -19,6 +20,8 @@ export interface Terminal {
 export const DEPTH_MAX = 1_200
 /** Parts that have begun and not ended. It is SQLite's own limit. */
 const STACK_MAX = 2_500
+/** The engine takes about 20 ms for them. */
+const TERMINALS_PER_STEP = 20_000
 
 const { symbols, tables } = parserDefs
 const IDS: ReadonlyMap<string, TokenId> = new Map(symbols.map((symbol, id) => [symbol, id as TokenId]))
@@ -39,9 +42,12 @@ export const mayBeName = (symbol = 'SEMI'): boolean =>
  * @returns a node for each statement, or the first terminal that does not fit
  * @throws DbClusterError `SQL_TOO_LARGE` as soon as the nesting is too deep
  */
-export const runGrammar = (terminals: readonly Terminal[]): readonly Node[] | { readonly unexpected: Terminal } => {
+export function* runGrammar(
+  terminals: readonly Terminal[],
+): Steps<readonly Node[] | { readonly unexpected: Terminal }> {
   const engine = createEngine<undefined, Nodes>(reduce, undefined)
-  for (let at = 0; at < terminals.length; at++) {
+  for (let at = 0, count = 1; at < terminals.length; at++, count++) {
+    if (count % TERMINALS_PER_STEP === 0) yield
     const terminal = terminals[at] as Terminal
     engine.next(IDS.get(terminal.symbol) ?? END_OF_INPUT, undefined, spanOf(terminal.from, terminal.count))
     if (engine.phase === 'errored') return { unexpected: terminal }

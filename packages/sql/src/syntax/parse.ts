@@ -4,6 +4,7 @@ import type { Token } from '../token.js'
 import { adopt, KEYWORDS, mayBeName, runGrammar, type Terminal } from './grammar.js'
 import type { Node } from './node.js'
 import { Source } from './source.js'
+import { atOnce, type Steps } from './steps.js'
 import { terminalsOf } from './terminals.js'
 import { Tree } from './tree.js'
 
@@ -12,20 +13,33 @@ import { Tree } from './tree.js'
  * around it. It takes linear time.
  * @throws DbClusterError `SQL_ERROR` for a syntax error; `SQL_TOO_LARGE` for nesting beyond `DEPTH_MAX`
  */
-export const parse = (sql: string, given: readonly Token[] = significantTokens(sql)): Tree => {
+export const parse = (sql: string, tokens?: readonly Token[]): Tree => {
+  const known = sql.length < LONG_FROM_CHARS ? undefined : LAST.tree?.deref()
+  return known?.sql === sql ? known : atOnce(parsing(sql, tokens))
+}
+
+/** Several checks in a row parse the same text. The tree of a long one is too large to keep, so the garbage collector may take it. */
+const LAST: { tree?: WeakRef<Tree> } = {}
+const LONG_FROM_CHARS = 4_096
+
+/** The steps of {@link parse}. */
+export function* parsing(sql: string, given: readonly Token[] = significantTokens(sql)): Steps<Tree> {
   const isCode = ({ type }: Token): boolean => type !== 'semicolon'
   const tokens = given.slice(Math.max(0, given.findIndex(isCode)), given.findLastIndex(isCode) + 1)
   const source = new Source(sql, tokens)
   const terminals = terminalsOf(source)
   const oldColumn = passAlterColumn(terminals)
   const hasTail = splitOffTail(terminals)
-  const found = runGrammar(terminals)
+  yield
+  const found = yield* runGrammar(terminals)
   if ('unexpected' in found) throw unexpected(source, found.unexpected.from)
   const [root, tail] = found
   if (root === undefined || (tail !== undefined && !hasTail)) throw unexpected(source, root?.end ?? 0)
   for (const clause of tail?.children.slice(1) ?? []) adopt(root, clause)
   if (oldColumn !== undefined) adopt(root, oldColumn)
-  return new Tree(sql, tokens, root)
+  const tree = new Tree(sql, tokens, root)
+  if (sql.length >= LONG_FROM_CHARS) LAST.tree = new WeakRef(tree)
+  return tree
 }
 
 /** As {@link parse}, for a text that nobody has checked. @returns undefined if it is not one statement */
