@@ -1,6 +1,6 @@
 import { mayHaveTwoTexts, printedAsText, REAL_FUNCTIONS } from '@dbcluster/sql/internal'
 import type { DatabaseSyncInstance } from '@photostructure/sqlite'
-import { loadModule, SqliteInstance } from '../inline/instance.js'
+import { loadModule, SqliteInstance } from '../wasm/instance.js'
 import type { Pointer } from '../wasm/sqlite-memory.js'
 import { compile } from '../wasm/statements.js'
 

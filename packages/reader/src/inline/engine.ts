@@ -1,9 +1,9 @@
 import { DATABASE_HEADER } from '@dbcluster/base'
 import { REAL_TEXTS } from '../functions/real-texts.js'
+import { SqliteInstance } from '../wasm/instance.js'
 import type { Pointer } from '../wasm/sqlite-memory.js'
 import { execute, TRANSIENT } from '../wasm/statements.js'
 import { Budget } from './budget.js'
-import { SqliteInstance } from './instance.js'
 import type { PageSource } from './page-source.js'
 
 /** https://sqlite.org/c3ref/constlist.html */

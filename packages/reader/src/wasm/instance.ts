@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { type Exports, type Pointer, SqliteMemory } from '../wasm/sqlite-memory.js'
+import { type Exports, type Pointer, SqliteMemory } from './sqlite-memory.js'
 
 const PAGE_BYTES = 64 * 1024
 /** The most is enough for the caches of all open files. */
