@@ -19,6 +19,8 @@ const SCHEMA = `CREATE TABLE t (id INTEGER PRIMARY KEY, k TEXT, n NUMERIC, r REA
   CREATE INDEX by_k ON t (k); CREATE INDEX by_r ON t (r); CREATE INDEX partly ON t (c) WHERE id > 0;
   CREATE INDEX by_mail ON w (LOWER("mail")); CREATE INDEX by_a ON w (json_extract(doc, '$.a')); CREATE INDEX by_at ON w (at);
   CREATE VIRTUAL TABLE f USING fts5(body, tokenize = trigram); INSERT INTO f VALUES ('a 123 b'), ('0.3');
+  CREATE TABLE m (s STRING COLLATE NOCASE, x, k TEXT COLLATE NOCASE);
+  INSERT INTO m VALUES ('Ab', 1, 'a'), ('aB', 1.0, 'a'), ('B', '1.5', 'a'), ('a', 1.5, 'a'), ('c', 'A', 'a');
   CREATE VIEW v AS SELECT id, k AS name FROM t;
   CREATE VIEW shown (id, text, cast_text, twice) AS SELECT id, k || '', CAST(k AS TEXT), k * 1 FROM u;
   CREATE VIEW "outer ""view" AS WITH s AS (SELECT * FROM shown) SELECT text, length(twice) FROM s;
@@ -111,6 +113,13 @@ test.each([
   "SELECT column1 || '' FROM (VALUES ('a'), (1 / 3.0))",
   "SELECT highlight(f, 0, '<', '>'), rank || '' FROM f WHERE f MATCH '123' OR body LIKE '%0.3%' AND 0",
   "WITH unused AS (SELECT a || '' FROM circle, unused) SELECT 1",
+  "SELECT s FROM m WHERE CAST(s AS TEXT) = 'ab'",
+  'SELECT x FROM m WHERE (CAST(x AS TEXT)) = k',
+  'SELECT json_group_array(DISTINCT x) FROM m',
+  'SELECT json_group_array(DISTINCT k) FROM u WHERE id < 6',
+  'SELECT * FROM shown NOT INDEXED',
+  'SELECT count(*) FROM shown AS a NOT INDEXED JOIN shown ON a.text IS NOT NULL',
+  "SELECT r -> '$', r ->> 'a', r -> 0, json_extract(r, '$.a', '$') FROM t WHERE r < 9e999",
 ])('a read has the rows of a write: %s', (sql) => expectRowsOfWrite(sql))
 
 const CONDITIONS = [
@@ -164,6 +173,7 @@ test.each<[string, SqlArgument[], string]>([
   ['WITH s AS (SELECT * FROM t) SELECT * FROM s WHERE r BETWEEN ? AND 7 ORDER BY r', [0.1 + 0.2], 'by_r (r>? AND r<?)'],
   ['SELECT length(at) FROM w AS a WHERE lower((a.mail)) = ?', ['a'], 'by_mail (<expr>=?)'],
   ["SELECT 1 FROM w WHERE json_extract(doc, '$.a') = 1", [], 'by_a (<expr>=?)'],
+  ["SELECT 1 FROM (SELECT doc AS body FROM w) WHERE json_extract(body, '$.a') = 1", [], 'by_a (<expr>=?)'],
   ["SELECT 1 FROM w WHERE at GLOB '2024-01*'", [], 'by_at (at>? AND at<?)'],
   ["SELECT 1 FROM v WHERE name GLOB '0.*'", [], 'by_k (k>? AND k<?)'],
   ["SELECT 1 FROM f WHERE body LIKE '%123%'", [], 'INDEX 0:L0'],
@@ -173,6 +183,12 @@ test.each<[string, SqlArgument[], string]>([
     JSON.parse(native.read({ sql: query, params }, LIMITS).rows)[0][0]
   const rewritten = withRealTexts(sql, realArgumentsOf(sql, values), new Catalog(resultOf))
   expect(native.read(statementOf(`EXPLAIN QUERY PLAN ${rewritten}`, values), LIMITS).rows).toContain(search)
+})
+
+test('a chain of JSON paths does not multiply a query', () => {
+  const sql = `SELECT doc${" ->> 'a' ->> 0".repeat(3)} FROM w`
+  const catalog = new Catalog((query, ...params) => JSON.parse(native.read({ sql: query, params }, LIMITS).rows)[0][0])
+  expect(withRealTexts(sql, realArgumentsOf(sql, []), catalog).length).toBe(sql.length)
 })
 
 test('the calling process gives those texts too, also after a change of the schema and of the arguments', async () => {

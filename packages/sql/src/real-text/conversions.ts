@@ -10,6 +10,8 @@ export type TextForm = 'text' | 'json' | 'setJson' | 'quote'
 /** A place where SQLite may turn a REAL into a text. */
 export type Conversion =
   | { readonly kind: TextForm; readonly node: Node }
+  /** A number in JSON under DISTINCT, which takes 1.0 for 1 and not for '1.0'. */
+  | { readonly kind: 'distinctJson'; readonly node: Node }
   /** An argument of `printf`, whose format is not known yet. The first value has the position 0. */
   | { readonly kind: 'printed'; readonly node: Node; readonly format: Node; readonly position: number }
   /** Those columns of a subquery that are compared with texts. */
@@ -35,6 +37,7 @@ export const conversionsOf = (query: Query): readonly Conversion[] => {
   })
 }
 
+const COMPARES = /^(?:==?|<>|!=|[<>]=?|IS|(?:NOT )?BETWEEN)$/
 const TAKES_TEXTS =
   /^(?:\|\||->>?|concat(?:_ws)?|group_concat|hex|instr|length|lower|[lr]?trim|octet_length|replace|soundex|string_agg|unhex|unicode|unistr|upper|(?:NOT )?REGEXP|regexp)$/
 
@@ -52,10 +55,16 @@ const operandsTakenAsText = (query: Query, node: Node): readonly Conversion[] =>
   const only = (one: Node | undefined): readonly Conversion[] => (one ? [{ kind: 'text', node: one }] : [])
   if (node.kind === 'cast') {
     const type = child(node, 'type')
-    return type && /^(?:text|blob)$/.test(affinityOf(tree.slice(type))) ? only(first) : []
+    return type && /^(?:text|blob)$/.test(affinityOf(tree.slice(type))) && !needsCollation(query, node)
+      ? only(first)
+      : []
   }
-  if (tree.keyword(first.from - 1) === 'DISTINCT' && node.kind === 'call' && values.of(first).collation === 'any')
-    return []
+  if (tree.keyword(first.from - 1) === 'DISTINCT' && node.kind === 'call') {
+    if (values.of(first).collation === 'any') return []
+    if (/^jsonb?_group_array$/.test(name)) return [{ kind: 'distinctJson', node: first }]
+  }
+  // A number has no parts, whatever its digits are.
+  if (/^(?:->>?|jsonb?_extract)$/.test(name) && operands.slice(1).every((path) => isPathOfPart(tree, path))) return []
   if (TAKES_TEXTS.test(name)) return as(() => 'text')
   if (/^substr(?:ing)?$/.test(name)) return only(first)
   if (/^(?:NOT )?MATCH$/.test(name)) return only(second)
@@ -72,6 +81,19 @@ const operandsTakenAsText = (query: Query, node: Node): readonly Conversion[] =>
   const mayMatch = (operands.length > 2 || isRealPattern(query, pattern)) && !values.of(text).isOfVirtualTable
   return [...(mayMatch ? only(text) : []), ...only(pattern)]
 }
+
+/** A CAST passes the collation of its column on, which a call around that column would end. Even BINARY overrides the other side's. */
+const needsCollation = ({ tree, values }: Query, cast: Node): boolean => {
+  const { collation } = values.of(cast)
+  if (collation !== 'binary') return collation === 'any'
+  let outer = cast.parent
+  while (outer?.kind === 'parentheses') outer = outer.parent
+  if (outer === undefined || !COMPARES.test(tree.operatorOf(outer))) return false
+  return operandsOf(outer).some((side) => values.of(side).collation === 'any')
+}
+
+const isPathOfPart = (tree: Tree, { kind, from }: Node): boolean =>
+  kind === 'literal' && (tree.type(from) === 'string' ? tree.unquoted(from) !== '$' : /^\d+$/.test(tree.text(from)))
 
 const isRealPattern = ({ tree, values, hasPattern }: Query, pattern: Node): boolean => {
   const { kind, from } = unwrapped(pattern)
@@ -122,7 +144,7 @@ const comparedWithText = ({ tree, values }: Query, node: Node): readonly Convers
     ...seconds.flatMap((second) => against(second, [first])),
   ]
   if (node.kind === 'case') return isChoice(first) ? [] : both(others.filter(isChoice))
-  if (/^(?:==?|<>|!=|[<>]=?|IS|(?:NOT )?BETWEEN)$/.test(operator)) return both(others)
+  if (COMPARES.test(operator)) return both(others)
   const [right] = others
   if (!operator.endsWith('IN') || right === undefined) return []
   return right.kind === 'list' ? operandsOf(right).flatMap((item) => against(item, [first], true)) : both(others)

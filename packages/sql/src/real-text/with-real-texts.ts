@@ -96,6 +96,8 @@ const changeOf = (conversion: Conversion): Change => {
       return ifReal(sql`${text}${node}`)
     case 'json':
       return ifReal(sql`json(${json}${node})`)
+    case 'distinctJson':
+      return ifReal(sql`iif(typeof(${text}${node})='real',${node},json(${json}${node}))`)
     case 'setJson':
       return ifReal(sql`json(${text}${node})`)
     case 'quote':
@@ -128,7 +130,12 @@ const viewChanges = (tree: Tree, tables: readonly Node[], catalog: Catalog): rea
     if (query === undefined) return []
     const needsAlias = table.parent?.kind !== 'operation' && child(table, 'alias') === undefined
     const alias = needsAlias ? ` AS ${quoteIdentifier(tree.writtenName(table))} ` : ''
-    return [[child(table, 'objectName') as Node, [`(${query})${alias}`]]]
+    const name = child(table, 'objectName') as Node
+    const view: Change = [name, [`(${query})${alias}`]]
+    // A subquery takes no NOT INDEXED, and a view ignores it.
+    const { end } = child(table, 'alias') ?? name
+    const hasHint = tree.keyword(end) === 'NOT' && tree.keyword(end + 1) === 'INDEXED'
+    return hasHint ? [view, [{ from: end, end: end + 2 }, []]] : [view]
   })
   // A subquery is in no schema, so `main.view.column` would not find it.
   const inSchema = views.length > 0 ? tree.all('column').filter(({ children }) => children.length === 3) : []
