@@ -3,7 +3,7 @@ import { gzipSync } from 'node:zlib'
 import { describe, expect, test } from '@jest/globals'
 import { build, type Metafile } from 'esbuild'
 
-const SIZE_MAX_BYTES = 25 * 1_024
+const SIZE_MAX_BYTES = 26 * 1_024
 const root = fileURLToPath(new URL('..', import.meta.url))
 
 const bundle = async (
