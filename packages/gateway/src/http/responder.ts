@@ -1,3 +1,4 @@
+import { pause } from '@dbcluster/base'
 import {
   type DbClusterError,
   errorTraits,
@@ -39,6 +40,8 @@ const SECURITY_HEADERS = Object.entries({
 })
 /** A shorter body stays a string, because Node.js then sends it in one piece with the headers. */
 const LARGE_BODY_CHARS = 64 * 1024
+/** So many characters are encoded within a few milliseconds. */
+const PIECE_CHARS = 4 * 1024 * 1024
 
 /** Creates the responder that the Hono app and the shortcut share. */
 export const createResponder = ({ metrics, logger, peerId }: ResponderComponents): Responder => {
@@ -53,11 +56,27 @@ export const createResponder = ({ metrics, logger, peerId }: ResponderComponents
       failure = toDbClusterError(thrown)
       response = await toErrorResponse(failure, request, route)
     }
-    const { status } = response
+    const { status, body } = response
+    if (typeof body === 'string' && body.length > PIECE_CHARS)
+      response = { ...response, body: await encodeInPieces(body) }
     const durationMs = Math.round(recordEnd({ route: route.path, method: request.method, status }) * 100) / 100
     logResponse(logger, { request_id: request.requestId, route: route.path, status, duration_ms: durationMs }, failure)
     return finalize(response, request, peerId)
   }
+}
+
+/** libSQL's form of the largest result has 60 MB. Encoding that at once would hold the event loop. */
+const encodeInPieces = async (text: string): Promise<Buffer<ArrayBuffer>> => {
+  await pause()
+  const bytes = Buffer.allocUnsafe(Buffer.byteLength(text))
+  for (let [from, written] = [0, 0]; from < text.length; ) {
+    await pause()
+    // A piece must not end within a surrogate pair.
+    const end = from + PIECE_CHARS + Number((text.codePointAt(from + PIECE_CHARS - 1) ?? 0) > 0xffff)
+    written += bytes.write(text.slice(from, end), written)
+    from = end
+  }
+  return bytes
 }
 
 const finalize = (response: HttpResponse, { requestId, isEncrypted }: HttpRequest, peerId?: string): FinalResponse => {
