@@ -32,6 +32,8 @@ const TRANSIENT: ReadonlySet<string> = new Set([
   'OVERLOADED',
   'CONCURRENCY_LIMITED',
   'SHUTTING_DOWN',
+  // A server also ends a connection that has sent nothing yet, and `fetch` may use it at that moment.
+  'REQUEST_TOO_SLOW',
 ])
 
 /**

@@ -109,6 +109,11 @@ describe('the HTTP transport', () => {
     await expect(clientOf(url).connect()).rejects.toMatchObject({ code: 'NODE_UNREACHABLE' })
   })
 
+  test('a write is sent again if it meets the timeout of an unused connection', async () => {
+    const { url } = await serve(opened, answer(408, { error: { code: 'REQUEST_TOO_SLOW', message: 'late' } }), written)
+    expect((await (await databaseOf(url)).execute('I')).meta.attempts).toBe(2)
+  })
+
   test('a 503 is tried again after the wait it names, unless that is too long', async () => {
     const busy = answer(503, { error: { code: 'OVERLOADED', message: 'busy' } }, { 'retry-after': '1' })
     const { url, seen } = await serve(opened, busy, written)
