@@ -1,7 +1,7 @@
 import { asciiLower, quoteIdentifier } from '../identifier.js'
 import { child } from '../syntax/node.js'
 import { parse } from '../syntax/parse.js'
-import { Source } from '../syntax/source.js'
+import type { Source } from '../syntax/source.js'
 import { columnsOf } from '../syntax/table-definition.js'
 import type { Tree } from '../syntax/tree.js'
 import type { TokenRange } from '../token.js'
@@ -23,12 +23,15 @@ const TABLE = `SELECT json_array(
   (SELECT json_group_array(json_array(lower(name), type)) FROM pragma_table_xinfo(?1)))`
 const DEFINITIONS = 'SELECT json_group_object(lower(name), sql) FROM sqlite_schema WHERE type = ?1 AND sql NOTNULL'
 
+/** Most indexes have only columns, and need no parse. */
+const MAY_COMPUTE = /\([^(]*\(|\|\||->|like|glob|regexp/i
+
 /** The parts of one schema that reads need. Each is looked up once, at its first use. */
 export class Catalog {
   readonly #query: QueryCatalog
   readonly #tables = new Map<string, CatalogTable>()
   #views: Map<string, string | Tree> | undefined
-  #indexes: string | undefined
+  #indexes: ReadonlySet<string> | undefined
 
   constructor(query: QueryCatalog) {
     this.#query = query
@@ -62,11 +65,12 @@ export class Catalog {
 
   /** Whether the stored definition of an index has this expression. */
   isIndexed(source: Source, expression: TokenRange): boolean {
-    this.#indexes ??= Object.values(this.#definitions('index'))
-      .map((sql) => new Source(sql))
-      .map((index) => wordsOf(index, { from: 0, end: index.tokens.length }))
-      .join()
-    return this.#indexes !== '' && this.#indexes.includes(wordsOf(source, expression))
+    this.#indexes ??= new Set(
+      Object.values(this.#definitions('index'))
+        .flatMap((sql) => (MAY_COMPUTE.test(sql) ? parse(sql) : []))
+        .flatMap((index) => index.all('operation', 'call', 'cast').map((node) => wordsOf(index, node))),
+    )
+    return this.#indexes.size > 0 && this.#indexes.has(wordsOf(source, expression))
   }
 
   #definitions(type: 'index' | 'view'): Readonly<Record<string, string>> {
