@@ -14,6 +14,7 @@ import {
   toErrorBody,
   transferId,
 } from '@dbcluster/protocol'
+import { unfinishedPurge } from './erasure/purge-nodes.js'
 import { Throttle } from './files/throttle.js'
 import { resultAfterRestart } from './install/outcome.js'
 import { Job } from './job.js'
@@ -89,6 +90,7 @@ export class JobRunner {
       if (!job.isActive) continue
       job.ended = this.#run(job, async ({ stopping }) => {
         if (record.info.kind === 'erase') throw incomplete(record.info.database, interrupted())
+        if (record.info.kind === 'purgeHistory') throw unfinishedPurge(record.info.database, interrupted())
         const result = await resultAfterRestart(metadata, record, stopping)
         if (result === undefined) throw interrupted()
         return result

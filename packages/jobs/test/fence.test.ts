@@ -1,6 +1,10 @@
 import { EventEmitter, once } from 'node:events'
+import { copyFileSync } from 'node:fs'
+import { isRestoredFrom } from '@dbcluster/admin'
 import type { CallerRequest } from '@dbcluster/coordinator'
+import { MetadataTable } from '@dbcluster/metadata'
 import {
+  type DatabaseRecord,
   DbClusterError,
   type ForwardRequest,
   type Operation,
@@ -24,6 +28,7 @@ let kinds: string[]
 /** What happens while the new replicas load the file, and just before the final vote. An error is that of the seed. */
 let steps: { loading?(): Promise<unknown>; voting?(): Promise<unknown> }
 let isSwitched: boolean
+let seed: string
 
 beforeAll(async () => {
   ;[shop, branch] = await Promise.all([startReplica(), startReplica()])
@@ -54,6 +59,7 @@ const begin = async (init: WorldInit = {}): Promise<void> => {
       events.emit('sealed')
     }
     if (request.kind !== 'seed') return ask(request)
+    seed = request.seed
     try {
       await Promise.resolve().then(steps.loading)
       setSuccessor(false)
@@ -210,4 +216,42 @@ test('a node that knows of a proposed successor takes no write, and has it decid
   expect(kinds).toContain('closeAbandoned')
   setSuccessor(true)
   await world.result(INSERT)
+})
+
+describe('a purge', () => {
+  const PURGE = { op: 'purgeHistory', database: 'shop' } as const
+  const fail = () => Promise.reject(new DbClusterError('DISK_FULL', 'the disk is full'))
+
+  /** Its backup, which follows the switch, fails. */
+  const beginWith = async (record: DatabaseRecord): Promise<void> => {
+    const takeImage = async (_: string, { to }: { readonly to: string }) => {
+      await shop.replica.client.snapshot()
+      copyFileSync(shop.replica.file, to)
+      return { index: 9 }
+    }
+    const catalog = () => ({ setBackMarks: { storedPosition: () => undefined } })
+    const backups = { backUpNow: fail, catalog, withFirstImage: () => undefined }
+    await begin({ records: [record], optional: { logs: { takeImage }, backups } as never })
+    const { coordinator } = world.components
+    const { ask } = coordinator
+    Object.assign(coordinator, {
+      ask: async (request: CallerRequest) => (request.kind === 'confirmSync' ? { record } : ask(request)),
+    })
+  }
+
+  test('that fails after the switch has an unknown outcome, and its database still counts as restored', async () => {
+    const network = 'f'.repeat(32)
+    await beginWith({ ...SHOP, decree: { ...SHOP.decree, seed: network } })
+    await expect(run(PURGE)).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN', details: { cause: 'DISK_FULL' } })
+    expect(isRestoredFrom({ ...SHOP, decree: { ...SHOP.decree, seed } }, network)).toBe(true)
+  })
+
+  test('does not bring back an expiry that was removed meanwhile', async () => {
+    const table = new MetadataTable({ actor: 'test' })
+    table.merge([SHOP])
+    await beginWith(table.putSettings(SHOP.name, { expires_at: Date.now() + 3_600_000 }) ?? SHOP)
+    steps.loading = async () => world.records.set(SHOP.name, SHOP)
+    const error = await run(PURGE).catch((thrown: unknown) => thrown)
+    expect({ error, isSwitched }).toMatchObject({ error: { code: 'CONFLICT' }, isSwitched: false })
+  })
 })

@@ -199,6 +199,8 @@ test.each<[JobKind, string, string]>([
 // An erasure cannot be cancelled, and its failures leave the outcome unknown.
 describe.each(JOB_KINDS.filter((kind) => kind !== 'erase'))('a job of the kind %s', (kind) => {
   const { audit } = KINDS[kind]
+  /** The decisive step of a purge deletes its backups one by one. */
+  const failure = (code: string): string => (kind === 'purgeHistory' ? 'OUTCOME_UNKNOWN' : code)
 
   test('runs once, however often it is requested, also after a restart', async () => {
     const node = startNode(kind)
@@ -219,14 +221,18 @@ describe.each(JOB_KINDS.filter((kind) => kind !== 'erase'))('a job of the kind %
   test('that has failed holds nothing, stays failed, and is audited once', async () => {
     const node = startNode(kind)
     node.step.reject(new DbClusterError('DISK_FULL', 'the disk is full'))
-    const error = { code: 'DISK_FULL', details: { job } }
+    const error = { code: failure('DISK_FULL'), details: { job } }
     await expect(node.run()).rejects.toMatchObject(error)
     await expect(node.run()).rejects.toMatchObject(error)
     expect(await node.list()).toMatchObject([{ state: 'failed', error }])
-    expect([node.steps.length, node.files(), node.outcomes()]).toEqual([1, [], [[audit, 'failed', 'DISK_FULL']]])
+    expect([node.steps.length, node.files(), node.outcomes()]).toEqual([
+      1,
+      [],
+      [[audit, 'failed', failure('DISK_FULL')]],
+    ])
     for (let count = 0; count <= KINDS[kind].slots.perApp; count += 1) {
       const another = { ...REQUESTS[kind], job: String(count).padStart(32, '0') }
-      await expect(node.run(another as Operation)).rejects.toMatchObject({ code: 'DISK_FULL' })
+      await expect(node.run(another as Operation)).rejects.toMatchObject({ code: failure('DISK_FULL') })
     }
   })
 
@@ -234,16 +240,16 @@ describe.each(JOB_KINDS.filter((kind) => kind !== 'erase'))('a job of the kind %
     const node = startNode(kind)
     await node.begin()
     await node.result({ op: 'endTransfer', transfer })
-    await expect(node.run()).rejects.toMatchObject({ code: 'CANCELLED' })
-    expect([node.files(), node.outcomes()]).toEqual([[], [[audit, 'failed', 'CANCELLED']]])
+    await expect(node.run()).rejects.toMatchObject({ code: failure('CANCELLED') })
+    expect([node.files(), node.outcomes()]).toEqual([[], [[audit, 'failed', failure('CANCELLED')]]])
   })
 
   test('has failed after a restart that interrupted it', async () => {
     const node = startNode(kind)
     await node.begin()
     const next = await restart(kind, node)
-    await expect(next.run()).rejects.toMatchObject({ code: 'SHUTTING_DOWN', details: { job } })
-    expect([next.steps, next.outcomes()]).toEqual([[], [[audit, 'failed', 'SHUTTING_DOWN']]])
+    await expect(next.run()).rejects.toMatchObject({ code: failure('SHUTTING_DOWN'), details: { job } })
+    expect([next.steps, next.outcomes()]).toEqual([[], [[audit, 'failed', failure('SHUTTING_DOWN')]]])
   })
 })
 

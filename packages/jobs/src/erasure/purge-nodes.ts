@@ -47,7 +47,7 @@ export const checkAllUp = (node: StoreComponents, database: string): void => {
   )
 }
 
-/** Resolves when no member has a file of the generations up to this one. @throws DbClusterError `OUTCOME_UNKNOWN` */
+/** Resolves when no member has a file of the generations up to this one. @throws DbClusterError `NODE_UNREACHABLE` */
 export const purgeNodes = async (
   node: PurgeComponents,
   context: RequestContext,
@@ -66,7 +66,7 @@ export const purgeNodes = async (
       try {
         return await askOnce(peerId)
       } catch (cause) {
-        if (performance.now() > untilMs) throw unfinished(about.database, nameOfNode(node, peerId), cause)
+        if (performance.now() > untilMs) throw unconfirmed(nameOfNode(node, peerId), cause)
         await pause(POLL_MS, undefined, { signal })
       }
     }
@@ -84,6 +84,17 @@ export const finishPurge = async (
     throw new DbClusterError('FORBIDDEN', 'only a node may send finishPurge', { hint: 'send purgeHistory instead' })
   await deleteFiles(node, context, operation)
   return {}
+}
+
+/** The error of a purge that may have replaced its database, or deleted a part of its past. */
+export const unfinishedPurge = (database: string, cause: unknown): DbClusterError => {
+  const { code, message, hint, details } = toDbClusterError(cause)
+  const why = code === 'INTERNAL' ? 'it failed inside the node' : message
+  return new DbClusterError('OUTCOME_UNKNOWN', `the purge of ${database} has begun, and may be incomplete: ${why}`, {
+    hint: `purge it again when all nodes are up${code === 'BACKUP_STORE_FAILED' && hint ? `. Before that: ${hint}` : ''}`,
+    details: { ...details, cause: code },
+    cause,
+  })
 }
 
 /** Passes an error on, unless it only says that the bucket keeps old versions. */
@@ -124,9 +135,9 @@ const mayHoldRows = ({ kind, error }: JobInfo): boolean => kind === 'export' || 
 const membersOf = ({ coordinator }: StoreComponents): readonly string[] =>
   (coordinator.roster?.members ?? []).map(({ peerId }) => peerId)
 
-const unfinished = (database: string, node: string, cause: unknown): DbClusterError =>
+const unconfirmed = (node: string, cause: unknown): DbClusterError =>
   new DbClusterError(
-    'OUTCOME_UNKNOWN',
-    `the history of ${database} is deleted, but the node ${node} may still have old values: ${toDbClusterError(cause).message}`,
-    { hint: 'purge it again when all nodes are up', cause },
+    'NODE_UNREACHABLE',
+    `the history is deleted, but the node ${node} may still have old values: ${toDbClusterError(cause).message}`,
+    { cause },
   )

@@ -93,9 +93,10 @@ export class Install {
   async #run(source: Source, job: JobContext, fromNetwork: string | undefined): Promise<Stage> {
     const { coordinator, seedsDirectory } = this.#node
     const subject = { app: this.#context.principal.app, job: job.id, database: this.#request.target }
-    const seed = withNetwork(seedOf(subject), fromNetwork)
-    const file = join(seedsDirectory, `${seed}.sqlite`)
     const [request, record] = [this.#request, coordinator.database(this.#name)]
+    // A purged database still counts as restored from the network that its last seed begins with.
+    const seed = withNetwork(seedOf(subject), request.kind === 'purge' ? record?.decree.seed : fromNetwork)
+    const file = join(seedsDirectory, `${seed}.sqlite`)
     if (request.replace && record?.decree.generation === this.#seenGeneration)
       this.#fence = new TargetFence(this.#node, this.#context, { request, record, job: job.id })
     let result = INSTALLED

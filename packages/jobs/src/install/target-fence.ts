@@ -10,6 +10,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { type AdminComponents, type CopyComponents, existing, nodesUp } from '@dbcluster/admin'
 import { Deadline } from '@dbcluster/base'
 import type { CallerRequest } from '@dbcluster/coordinator'
+import { settingsOf } from '@dbcluster/metadata'
 import { refusalIfUnreached } from '@dbcluster/metadata/internal'
 import {
   type DatabaseRecord,
@@ -74,8 +75,13 @@ export class TargetFence {
   async #close(successor: number): Promise<void> {
     if (!(await this.#closeOnMajority(successor))) this.#refuseUnchecked()
     const version = await this.#readVersion()
+    const { kind, target, expiresAtMs } = this.#request
+    // The new cluster of a purge gets the expiry that the database had at the start of the job.
+    if (kind === 'purge' && settingsOf(this.#node.coordinator.database(this.#record.name)).expiresAtMs !== expiresAtMs)
+      throw new DbClusterError('CONFLICT', `the expiry of ${target} was changed during this purge`, {
+        hint: 'this job has changed nothing. Repeat it',
+      })
     if (version === undefined || this.#version === undefined || version === this.#version) return
-    const { kind, target } = this.#request
     throw new DbClusterError('CONFLICT', `${target} has taken a write during this ${kind}, which would drop it`, {
       hint: 'this job has changed nothing. Stop the writes, and repeat it',
     })

@@ -9,9 +9,21 @@ import {
   type StoreComponents,
 } from '@dbcluster/admin'
 import { settingValuesOf } from '@dbcluster/metadata'
-import { type DatabaseRecord, internalName, OPERATIONS, type TransferStatus } from '@dbcluster/protocol'
+import {
+  type DatabaseRecord,
+  internalName,
+  OPERATIONS,
+  type TransferStatus,
+  toDbClusterError,
+} from '@dbcluster/protocol'
 import { checkUnprotected, checkWritable, type RequestContext } from '@dbcluster/replica'
-import { checkAllUp, type PurgeComponents, purgeNodes, unlessOnlyVersionsStay } from '../erasure/purge-nodes.js'
+import {
+  checkAllUp,
+  type PurgeComponents,
+  purgeNodes,
+  unfinishedPurge,
+  unlessOnlyVersionsStay,
+} from '../erasure/purge-nodes.js'
 import { Install, type InstallComponents } from '../install/install.js'
 import type { InstallRequest } from '../install/plan.js'
 import { fromPresent, type PresentComponents } from '../install/sources/present.js'
@@ -49,12 +61,20 @@ export const purgeHistory = async (
     await purgeNodes(node, context, { database, generation, signal: job.signal })
     return { phase: 'done', bytes: null, purged: await purging }
   }
+  /** These steps cannot be undone, so no error of theirs may say that nothing has changed. */
+  const irreversible = (job: JobContext, steps: () => Promise<Stage>): Promise<Stage> =>
+    steps().catch((thrown: unknown) => {
+      const cause = toDbClusterError(job.signal.aborted ? job.signal.reason : thrown)
+      if (cause.code === 'INTERNAL')
+        node.logger.error('A job failed unexpectedly', { job: job.id, error: cause.message, stack: cause.stack })
+      throw unfinishedPurge(database, cause)
+    })
   const record = node.coordinator.database(name)
   if (record === undefined) {
     const last = node.coordinator.record(name)
     // A database that is being created has no past yet.
     const generation = (last?.decree.generation ?? 0) - (last?.deleted === false ? 1 : 0)
-    return start((job) => purge(generation, job))
+    return start((job) => irreversible(job, () => purge(generation, job)))
   }
   checkUnprotected(record)
   checkWritable(record)
@@ -64,14 +84,16 @@ export const purgeHistory = async (
       start(async (job) => {
         // With the job's own id, a retry would take the new database for proof that the whole purge has succeeded.
         await replace({ ...job, id: randomBytes(16).toString('hex'), intend: async () => undefined })
-        await endLogOfPages(node, name)
-        const { signal } = job
-        await whereverSourceIs(node, context, { record, job, operation: { op: 'backup', database } }, async () => {
-          job.report({ phase: 'storing', bytes: null })
-          await backups.backUpNow(name, { signal })
-          return { phase: 'done', bytes: null }
+        return irreversible(job, async () => {
+          await endLogOfPages(node, name)
+          const { signal } = job
+          await whereverSourceIs(node, context, { record, job, operation: { op: 'backup', database } }, async () => {
+            job.report({ phase: 'storing', bytes: null })
+            await backups.backUpNow(name, { signal })
+            return { phase: 'done', bytes: null }
+          })
+          return purge(record.decree.generation, job)
         })
-        return purge(record.decree.generation, job)
       }),
     ),
   )
