@@ -58,6 +58,22 @@ test('a request waits for it to catch up, and gets the true answer', async () =>
   ])
 })
 
+test('a request that has waited does not reach a name that its credential has lost meanwhile', async () => {
+  const world = joining()
+  const { authenticator, coordinator } = world.components
+  authenticator.authenticate = async () => {
+    const databases = world.records.size > 0 ? ['own'] : ['own', database]
+    return { app: 'app', scope: 'admin', subject: 'key:listed', mayCreate: false, databases }
+  }
+  const operations: readonly Operation[] = [{ op: 'settings', database }, { op: 'delete', database }, { op: 'list' }]
+  const responses = Promise.all(operations.map((operation) => world.ask(operation)))
+  await new Promise(setImmediate)
+  world.records.set(record.name, record)
+  Object.assign(coordinator, { admitted: true, hasCaughtUp: true })
+  const refused = { error: { code: 'FORBIDDEN' } }
+  expect(await responses).toMatchObject([refused, refused, { result: { databases: [] } }])
+})
+
 test('a request that a node refuses after a long absence waits for it to catch up', async () => {
   const world = createWorld({ progress: { hasCaughtUp: false } })
   const { authenticator, coordinator } = world.components

@@ -29,6 +29,17 @@ describe('who may do what', () => {
     expect(response.ok ? undefined : response.error.code).toBe(code)
   })
 
+  test('a sync that is retried ends if its key has lost the name meanwhile', async () => {
+    const databases = ['users', 'other']
+    const answer = (servedBy: string) =>
+      databases.shift() === 'users'
+        ? { ok: false, error: { code: 'NOT_REPLICA', message: 'it was deleted' } }
+        : { ok: true, result: {}, meta: { servedBy } }
+    const { ask } = createWorld({ records: [recordOf('app_users', ['nodeB'])], principal: { databases }, answer })
+    const response = await ask({ op: 'sync', database, step: 'frames', generation: 1, from: 2 })
+    expect(response).toMatchObject({ error: { code: 'FORBIDDEN' } })
+  })
+
   const cases: readonly (readonly ['read' | 'write' | 'admin', Operation, string | undefined])[] = [
     ['read', { op: 'list' }, undefined],
     ['read', { op: 'networkStatus' }, undefined],

@@ -43,11 +43,11 @@ export class CatchingUp {
     return context.hops > 0 || this.#hasCaughtUp() ? work() : this.#runBehind(context, work)
   }
 
-  async #runBehind<T>({ request, principal, deadline }: RequestContext, work: () => Promise<T>): Promise<T> {
+  async #runBehind<T>(context: RequestContext, work: () => Promise<T>): Promise<T> {
     const { coordinator } = this.#node
+    const { request, principal } = context
     const { operation } = request
-    if (LISTS.has(operation.op) && !coordinator.admitted && !(await deadline.wait(this.#wait())))
-      throw isBehind('what exists')
+    if (LISTS.has(operation.op) && !coordinator.admitted) await this.#catchUp(context, 'what exists')
     const isKnown = (): boolean =>
       'database' in operation && coordinator.database(internalName(principal.app, operation.database)) !== undefined
     const wasKnown = isKnown()
@@ -55,11 +55,19 @@ export class CatchingUp {
       return await work()
     } catch (thrown) {
       if (toDbClusterError(thrown).code !== 'DATABASE_NOT_FOUND') throw thrown
-      if (!(await deadline.wait(this.#wait()))) throw isBehind('whether the database exists')
+      await this.#catchUp(context, 'whether the database exists')
       // If someone deleted the database during the first attempt, a second attempt would create it again.
       if (wasKnown && !isKnown()) throw thrown
       return work()
     }
+  }
+
+  /** Waits, and then checks the credential again. The node may have learned that one of its names has passed to another owner. */
+  async #catchUp(context: RequestContext, what: string): Promise<void> {
+    if (!(await context.deadline.wait(this.#wait()))) throw isBehind(what)
+    const { credential } = context.request
+    if (credential !== undefined)
+      Object.assign(context, { principal: await this.#node.authenticator.authenticate(credential) })
   }
 
   #hasCaughtUp(): boolean {

@@ -10,7 +10,15 @@ export type SyncResult = OperationResults['sync']
 export interface SyncComponents
   extends Pick<
     AdminComponents,
-    'backups' | 'coordinator' | 'gates' | 'logger' | 'network' | 'reader' | 'replicas' | 'transfersDirectory'
+    | 'authenticator'
+    | 'backups'
+    | 'coordinator'
+    | 'gates'
+    | 'logger'
+    | 'network'
+    | 'reader'
+    | 'replicas'
+    | 'transfersDirectory'
   > {
   readonly databases: LocalDatabases
   readonly pageLogs: PageLogs

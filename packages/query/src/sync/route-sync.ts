@@ -1,4 +1,4 @@
-import { existing, notKnownYet } from '@dbcluster/admin'
+import { checkStillListed, existing, notKnownYet } from '@dbcluster/admin'
 import { checkLife } from '@dbcluster/auth'
 import { type DatabaseRecord, internalName, lifeOf, toDbClusterError } from '@dbcluster/protocol'
 import { forward, holdersOf, majorityGone, mayRetry, nodeOf, type RequestContext, reachedOf } from '@dbcluster/replica'
@@ -63,6 +63,7 @@ const withRetries = async (
       if (lacksDisk || peerId !== replaces || failingMs > TAKE_OVER_MS) failed.add(peerId)
       if (!lacksDisk && candidates.every((one) => failed.has(one))) failed.clear()
       await deadline.pause(pauseAfterMs(attempt))
+      await checkStillListed(node, context, operation.database)
     }
   }
 }
