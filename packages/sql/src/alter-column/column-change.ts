@@ -1,3 +1,4 @@
+import { type Affinity, affinityOf } from '../affinity.js'
 import { asciiLower } from '../identifier.js'
 import { child, childrenOf, type Node } from '../syntax/node.js'
 import { type ColumnDefinition, columnsOf, hasOption, primaryKeyOf } from '../syntax/table-definition.js'
@@ -79,16 +80,14 @@ const integerKindOf = (column: TableColumn): boolean | string => {
 }
 
 /** INTEGER and NUMERIC store the same values. */
-export type Affinity = 'blob' | 'numeric' | 'real' | 'text'
+export type StoredAffinity = Exclude<Affinity, 'integer'>
 
-/** https://sqlite.org/datatype3.html#determination_of_column_affinity. Of a type that begins with a quote, SQLite keeps the quoted part. */
-export const affinityIn = (column: TableColumn): Affinity => {
+/** Of a type that begins with a quote, SQLite keeps the quoted part. */
+export const affinityIn = (column: TableColumn): StoredAffinity => {
   const type = /^["'`[]/.test(column.type) ? column.typeName : asciiLower(column.type)
-  const has = (...parts: readonly string[]): boolean => parts.some((part) => type.includes(part))
-  if (has('int')) return 'numeric'
-  if (has('char', 'clob', 'text')) return 'text'
-  if (type === '' || has('blob') || (type === 'any' && hasOption(column.tree, 'strict'))) return 'blob'
-  return has('real', 'floa', 'doub') ? 'real' : 'numeric'
+  if (type === '' || (type === 'any' && hasOption(column.tree, 'strict'))) return 'blob'
+  const affinity = affinityOf(type)
+  return affinity === 'integer' ? 'numeric' : affinity
 }
 
 /** Equal for two types that take the same values. */

@@ -1,6 +1,6 @@
 import { asciiLower, quoteIdentifier } from '../identifier.js'
 import { parse } from '../syntax/parse.js'
-import { type Affinity, affinityIn, columnIn } from './column-change.js'
+import { affinityIn, columnIn, type StoredAffinity } from './column-change.js'
 
 /*
  * A new affinity must not cost a value its digits. Versions of SQLite differ in the last bit that they read from a decimal text, and in
@@ -43,7 +43,7 @@ const textsAsNumbers = (values: string, type: 'NUMERIC' | 'REAL'): string => {
   return `SELECT quote(substr(v,1,100))AS lost FROM(${numbers})WHERE NOT ${isKept}`
 }
 
-const LOSSES: Readonly<Record<Affinity, (values: string) => string>> = {
+const LOSSES: Readonly<Record<StoredAffinity, (values: string) => string>> = {
   blob: () => 'SELECT NULL AS lost WHERE 0',
   text: realsAsText,
   numeric: (values) => textsAsNumbers(values, 'NUMERIC'),

@@ -1,8 +1,9 @@
+import { affinityOf } from '../affinity.js'
 import { child, type Node, operandsOf, unwrapped } from '../syntax/node.js'
 import type { Tree } from '../syntax/tree.js'
 import type { Catalog } from './catalog.js'
 import { mayMatchReal } from './real-arguments.js'
-import { affinityOf, type Value, type Values } from './values.js'
+import type { Value, Values } from './values.js'
 
 /** How SQLite writes a REAL: as a plain text, as a number in JSON, as a number that `json_set` stores, or as `quote()` does. */
 export type TextForm = 'text' | 'json' | 'setJson' | 'quote'

@@ -1,3 +1,4 @@
+import { affinityOf } from '../affinity.js'
 import { asciiLower } from '../identifier.js'
 import { child, childrenOf, type Node, operandsOf, unwrapped } from '../syntax/node.js'
 import { hasKeyword, isStar, type Position, positionsOf, sharesColumns, tablesOf } from '../syntax/queries.js'
@@ -29,13 +30,6 @@ const NEVER_REAL =
   /^(?:char|concat(?:_ws)?|count|date(?:time)?|dense_rank|format|glob|group_concat|hex|instr|json(?!b?_extract)\w*|length|like|lower|[lr]?trim|ntile|octet_length|printf|quote|random(?:blob)?|rank|replace|row_number|sign|str(?:ftime|ing_agg)|substr(?:ing)?|time(?:diff)?|typeof|unhex|unicode|upper)$/
 const GIVES_OPERAND =
   /^(?:coalesce|i?if|ifnull|lag|lead|likelihood|(?:un)?likely|max|min|nullif|(?:first|last|nth)_value)$/
-
-/** SQLite's rule for a declared type, or for that of a CAST. */
-export const affinityOf = (type: string): 'integer' | 'text' | 'blob' | 'number' => {
-  if (/int/i.test(type)) return 'integer'
-  if (/char|clob|text/i.test(type)) return 'text'
-  return /blob/i.test(type) ? 'blob' : 'number'
-}
 
 /** Resolves the names of one query as SQLite does, and finds what its expressions may give. */
 export class Values {
@@ -95,7 +89,8 @@ export class Values {
         const type = child(node, 'type')
         const affinity = affinityOf(type ? tree.slice(type) : '')
         const { collation } = first()
-        return { affinity: affinity === 'text' ? 'text' : 'other', mayBeReal: affinity === 'number', collation }
+        const mayBeReal = affinity === 'real' || affinity === 'numeric'
+        return { affinity: affinity === 'text' ? 'text' : 'other', mayBeReal, collation }
       }
       case 'call':
         if (NEVER_REAL.test(tree.nameOf(node))) return NO_REAL
