@@ -39,6 +39,8 @@ export interface SqlStatement {
 
 const INT64_MIN = -(2n ** 63n)
 const INT64_MAX = 2n ** 63n - 1n
+const SAFE_MIN = BigInt(Number.MIN_SAFE_INTEGER)
+const SAFE_MAX = BigInt(Number.MAX_SAFE_INTEGER)
 
 /** Whether a bigint fits SQLite's 64-bit integers. */
 export const isInt64 = (value: bigint): boolean => value >= INT64_MIN && value <= INT64_MAX
@@ -50,7 +52,7 @@ export const hasLoneSurrogate = (text: string): boolean => LONE_SURROGATE.test(t
 
 /** The plain form of an integer: a number when it is safe, a bigint otherwise. */
 export const normalizeInteger = (value: bigint): number | bigint =>
-  value >= BigInt(Number.MIN_SAFE_INTEGER) && value <= BigInt(Number.MAX_SAFE_INTEGER) ? Number(value) : value
+  value >= SAFE_MIN && value <= SAFE_MAX ? Number(value) : value
 
 /**
  * Checks and normalises one value from a caller.
