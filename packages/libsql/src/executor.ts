@@ -61,3 +61,7 @@ export interface Executor {
    */
   interact(interaction: Interaction): Promise<Interacted>
 }
+
+/** The last rowid that a statement has inserted, if any. */
+export const insertedId = ({ lastInsertId, insertedZero }: WriteResult): number | bigint | undefined =>
+  lastInsertId === 0 && !insertedZero ? undefined : lastInsertId

@@ -1,6 +1,6 @@
 import type { SqlValue, WriteResult } from '@dbcluster/protocol'
 import { writeError } from './errors.js'
-import { hasFailed, type Success } from './executor.js'
+import { hasFailed, insertedId, type Success } from './executor.js'
 import type { StepOutcome } from './progress.js'
 import { isRealColumn, writeValue } from './values.js'
 
@@ -70,8 +70,7 @@ export const writeResult = (result: Success, wantsRows: boolean, isLate = hasMan
 })
 
 /** A statement that inserted nothing has none. */
-export const writeRowid = ({ lastInsertId }: WriteResult): string | null =>
-  lastInsertId === 0 ? null : String(lastInsertId)
+export const writeRowid = (result: WriteResult): string | null => insertedId(result)?.toString() ?? null
 
 /** The result of a batch: each step has a result, an error, or neither if it was skipped. */
 export const writeBatch = (outcomes: readonly StepOutcome[], wantsRows: (step: number) => boolean): Fields => {

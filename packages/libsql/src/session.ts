@@ -1,5 +1,5 @@
 import type { ConnectionCall } from '@dbcluster/sql'
-import { hasFailed, type Outcome, type Statement } from './executor.js'
+import { hasFailed, insertedId, type Outcome, type Statement } from './executor.js'
 import type { StatementAction, Step } from './steps.js'
 
 /** What SQLite's functions of these names give. */
@@ -68,7 +68,7 @@ export const remember = (session: Session, step: Step, outcome: Outcome): Outcom
 const pastAfter = (past: Past | undefined, outcome: Outcome): Past | undefined => {
   const last_insert_rowid = past?.last_insert_rowid ?? 0
   if (!hasFailed(outcome))
-    return { changes: outcome.rowsAffected, last_insert_rowid: outcome.lastInsertId || last_insert_rowid }
+    return { changes: outcome.rowsAffected, last_insert_rowid: insertedId(outcome) ?? last_insert_rowid }
   // A write that fails while it runs has changed no rows. A write that does not compile changes nothing.
   return outcome.error.code.startsWith('SQLITE_CONSTRAINT') ? { changes: 0, last_insert_rowid } : past
 }

@@ -7,6 +7,7 @@ import {
   toErrorBody,
   type WriteResult,
 } from '@dbcluster/protocol'
+import type { CheckedStatement } from './check-statements.js'
 import type { QueryLimits } from './components.js'
 import { atIndex, tooLarge, withoutIndex } from './failures.js'
 
@@ -22,6 +23,17 @@ export interface ResultCheck {
 
 /** The approximate overhead of one value in CBOR. */
 const VALUE_BYTES = 9
+
+/** The counts of a statement. @param lastId `last_insert_rowid()` after it, which may stem from an earlier statement */
+export const countsAfter = (
+  statement: CheckedStatement,
+  rowsAffected: number,
+  lastId: number | bigint,
+): WriteResult => {
+  if (!statement.plan.isInsert || rowsAffected === 0) return { rowsAffected, lastInsertId: 0 }
+  const isZero = lastId === 0 && statement.setsRowid === true && statement.types === true
+  return { rowsAffected, lastInsertId: lastId, ...(isZero && { insertedZero: true }) }
+}
 
 /** The first error among outcomes, and its index. */
 export const firstFailure = (

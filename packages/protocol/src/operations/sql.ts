@@ -170,6 +170,8 @@ export type JsonForm = 'arrays' | 'arraysAndObjects'
 export interface WriteResult extends Partial<RowsResult> {
   readonly rowsAffected: number
   readonly lastInsertId: number | bigint
+  /** Only with `types`: the statement has certainly inserted the rowid 0. @internal */
+  readonly insertedZero?: true
 }
 
 /** Part of the result of a write with an idempotency key. */

@@ -10,7 +10,7 @@ import { firstCallOf, isRead, setClock } from '@dbcluster/sql'
 import { EMPTY_POOL } from '@dbcluster/sql/internal'
 import type { CheckedStatement } from '../check-statements.js'
 import { noteOwnTime } from '../own-time.js'
-import type { StatementOutcome } from '../results.js'
+import { countsAfter, type StatementOutcome } from '../results.js'
 import { CLEAR_NOTES, countNoter, FORGET_ID, TEMPORARY } from './counts.js'
 import { CHANGED_MARKER, changed, DIFFERS_MARKER, isWithoutEffect, raiseVersion } from './data-version.js'
 import { keepsCounts, storeKeys } from './key-table.js'
@@ -259,8 +259,7 @@ const withoutRows = ({ planned, at, countsAt, commitAt }: Unit, results: readonl
     plan.kind !== 'write'
       ? NOTHING
       : (planned.counts?.(result) ?? countsOf(result, countsAt === undefined ? undefined : results[countsAt]))
-  const { rowsAffected } = counts
-  return { result: { rowsAffected, lastInsertId: plan.isInsert && rowsAffected > 0 ? counts.lastInsertId : 0 } }
+  return { result: countsAfter(planned, counts.rowsAffected, counts.lastInsertId) }
 }
 
 const NOTHING = { rowsAffected: 0, lastInsertId: 0 } as const

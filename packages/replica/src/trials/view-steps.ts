@@ -5,7 +5,7 @@ import { bindTyped, isRead, returningAsQuery, setClock } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import { checkSize } from '../entries/size-limit.js'
 import { mayKeepOldId } from '../entries/write-units.js'
-import type { StatementOutcome } from '../results.js'
+import { countsAfter, type StatementOutcome } from '../results.js'
 
 export const BEGIN: ViewStep = { sql: 'BEGIN' }
 const NOTHING: ViewStep = { sql: 'SELECT 1 WHERE 0' }
@@ -54,8 +54,7 @@ export const outcomeOnView = (statement: CheckedStatement, outcome: ViewOutcome)
     return { error: code === undefined ? error : new DbClusterError(code, outcome.failure) }
   }
   const [{ plan, assert }, { columns, rows, types, reals }] = [statement, outcome]
-  const rowsAffected = plan.kind === 'write' ? outcome.changes : 0
-  const counts = { rowsAffected, lastInsertId: plan.isInsert && rowsAffected > 0 ? outcome.lastInsertId : 0 }
+  const counts = countsAfter(statement, plan.kind === 'write' ? outcome.changes : 0, outcome.lastInsertId)
   if (assert === true || (!plan.returning && !isRead(plan))) return { result: counts }
   return {
     result: statement.types === true ? { columns, rows, types, reals, ...counts } : { columns, rows, ...counts },

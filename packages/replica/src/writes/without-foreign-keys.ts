@@ -12,7 +12,7 @@ import { writeError } from '../entries/write-units.js'
 import type { Execution } from '../execution.js'
 import type { CommitOptions } from '../local-database.js'
 import { READ_VERSION } from '../reads/schema.js'
-import type { StatementOutcome } from '../results.js'
+import { countsAfter, type StatementOutcome } from '../results.js'
 
 const BEGIN_WRITE: RqliteStatement = { sql: 'BEGIN IMMEDIATE' }
 /** Opens a transaction. It fails only if one is already open, whereas `BEGIN_WRITE` can also fail to get the write lock. */
@@ -117,11 +117,9 @@ const outcomesOf = (
     return [...before.map(() => ({ result: { rowsAffected: 0, lastInsertId: 0 } })), { error: writeError(text.error) }]
   }
   const notes = noted?.rows ?? []
-  return statements.map(({ plan }, at) => {
-    const [changes, id] = (plan.kind === 'write' ? notes[at] : undefined) ?? [0, 0]
-    const rowsAffected = Number(changes)
-    const lastInsertId = plan.isInsert && rowsAffected > 0 && typeof id !== 'string' ? (id ?? 0) : 0
-    return { result: { rowsAffected, lastInsertId: lastInsertId as number | bigint } }
+  return statements.map((statement, at) => {
+    const [changes, id] = (statement.plan.kind === 'write' ? notes[at] : undefined) ?? [0, 0]
+    return { result: countsAfter(statement, Number(changes), typeof id === 'bigint' ? id : Number(id ?? 0)) }
   })
 }
 

@@ -67,7 +67,7 @@ export const describeSqlCases = (of: () => TestCluster): void =>
       if (!how.startsWith('libSQL')) return overHttp(String(sql), args)
       return withLibsql(async (db) => {
         if (how === 'libSQL') return rowsOf(await db.execute({ sql: String(sql), args: [...args] }))
-        if (how === 'libSQL script') return db.executeMultiple(String(sql)).then(() => [])
+        if (how === 'libSQL script') return db.executeMultiple(statements.join('')).then(() => [])
         if (how === 'libSQL transaction') {
           const transaction = await db.transaction('write')
           let result: ResultSet | undefined

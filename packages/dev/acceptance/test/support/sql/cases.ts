@@ -373,4 +373,12 @@ export const SQL_CASES: readonly SqlCase[] = [
     ],
     expected: [[6]],
   },
+  ...(['libSQL script', 'libSQL transaction'] as const).map((how) => ({
+    name: `last_insert_rowid() is 0 after the insert of that id, in a ${how}`,
+    how,
+    setup: ['CREATE TABLE t(id INTEGER PRIMARY KEY)', 'CREATE TABLE seen(id)'],
+    sql: ['INSERT INTO t VALUES (6);', 'INSERT INTO t VALUES (0);', 'INSERT INTO seen VALUES (last_insert_rowid())'],
+    check: 'SELECT id FROM seen',
+    expected: [[0]],
+  })),
 ]
