@@ -356,6 +356,15 @@ test('a credential learns nothing of other databases, and a narrow token is refu
   await expect(query()).rejects.toMatchObject({ code: 'FORBIDDEN' })
 })
 
+test('a page has no rows of a name that its credential has lost meanwhile', async () => {
+  sleep('acme', holding('next owner'))
+  principal = { databases: ['acme', 'mine'] }
+  beforeRead = async () => {
+    principal = { databases: ['mine'] }
+  }
+  await expect(query()).rejects.toMatchObject({ code: 'FORBIDDEN' })
+})
+
 test('a position that no node has given is refused', async () => {
   const feed = databases.changes({}, { since: [['a', 'now']] })
   await expect(feed[Symbol.asyncIterator]().next()).rejects.toMatchObject({

@@ -27,6 +27,9 @@ describe('who may do what', () => {
     const principal = { databases: ['users', 'other'], ...given }
     const response = await ask({ op: 'settings', database }, { hops: 1, principal })
     expect(response.ok ? undefined : response.error.code).toBe(code)
+    if (code === undefined) return
+    const copy = await ask({ op: 'branch', database: 'other', as: database }, { hops: 1, principal })
+    expect(copy).toMatchObject({ error: { code } })
   })
 
   test('a sync that is retried ends if its key has lost the name meanwhile', async () => {

@@ -37,9 +37,10 @@ export const endEarlierKeys = async (
 export const checkStillListed = async (
   { authenticator }: Pick<AdminComponents, 'authenticator'>,
   { principal, request }: RequestContext,
-  database: string,
+  ...databases: readonly string[]
 ): Promise<void> => {
   // Forwarded requests and the node's own have no credential.
-  if (request.credential !== undefined && principal.databases !== undefined)
-    authorize(await authenticator.authenticate(request.credential), 'read', database)
+  if (request.credential === undefined || principal.databases === undefined) return
+  const present = await authenticator.authenticate(request.credential)
+  for (const database of databases) authorize(present, 'read', database)
 }

@@ -1,4 +1,4 @@
-import { notKnownYet, SharedSlots, selectionFor } from '@dbcluster/admin'
+import { checkStillListed, notKnownYet, SharedSlots, selectionFor } from '@dbcluster/admin'
 import { checkLife } from '@dbcluster/auth'
 import { type Holder, holderOf } from '@dbcluster/base'
 import {
@@ -58,6 +58,7 @@ const readPage = async (serving: Serving, request: Request): Promise<Page> => {
   checkLife(context.principal, (name) => node.coordinator.record(name))
   const targets = records.slice(0, limit).map((record) => ({ record, since: known.get(record.name) ?? '' }))
   const outcomes = await readSelected(serving, targets, reading)
+  await checkStillListed(node, context, ...targets.map(({ record }) => splitInternalName(record.name).database))
 
   const last = outcomes.length < records.length ? records[outcomes.length - 1]?.name : undefined
   for (const { name } of records) known.delete(name)
