@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import type { Libp2p, Stream } from '@libp2p/interface'
 import { noise } from '@libp2p/noise'
@@ -116,5 +117,23 @@ describe('private network', () => {
     const b = await start(ours(otherKey, { onMismatch: () => void told.push('listener') }))
     await expect(connect(a, b)).rejects.toThrow()
     await until(() => told.includes('listener') && told.includes('dialer'))
+  })
+
+  test('silence until the timeout of a handshake is no sign of another key', async () => {
+    const told: string[] = []
+    const protector = privateNetwork({ keys: [key], onMismatch: (address) => void told.push(address) })()
+    const timeout = new AbortController()
+    const withTimeout = { protect: (plain) => protector.protect(plain, timeout) } satisfies typeof protector
+    const listener = await start(() => withTimeout)
+    const dialer = await start(() => ({
+      protect: async (plain) => {
+        await withTimeout.protect(plain)
+        timeout.abort()
+        await once(plain, 'close')
+        throw new Error('the listener has given up')
+      },
+    }))
+    await expect(connect(dialer, listener)).rejects.toThrow()
+    expect(told).toEqual([])
   })
 })

@@ -134,7 +134,11 @@ class Handshake {
     if (this.#received.length > nonceBytes) connection.unshift(this.#received.subarray(nonceBytes))
     const inbound = new Cipher(key, this.#received.subarray(0, nonceBytes))
     const outbound = new Cipher(key, this.#nonce.subarray(0, nonceBytes))
-    return new ProtectedConnection({ connection, inbound, outbound, onSilent: () => this.#onMismatch() })
+    const onSilent = (): void => {
+      // A wrong key is refused at once. After the timeout, either side may only have been too slow.
+      if (!this.#signal.aborted) this.#onMismatch()
+    }
+    return new ProtectedConnection({ connection, inbound, outbound, onSilent })
   }
 
   #onMismatch(): void {
