@@ -124,8 +124,8 @@ export const createHostBench = async (
       bring: async (start, until = 'ready') => {
         const from = told.length
         test.start(start)
-        await eventually(`${id} is ${until}: ${JSON.stringify(told.slice(from))}`, () =>
-          told.slice(from).some(({ what }) => what === until),
+        await eventually(`${id} is ${until}`, () => told.slice(from).some(({ what }) => what === until)).catch(
+          (cause: unknown) => Promise.reject(new Error(`${cause}: ${JSON.stringify(told.slice(from))}`)),
         )
       },
     }

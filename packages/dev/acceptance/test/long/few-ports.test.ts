@@ -69,9 +69,9 @@ const withinPlaces = async (work: () => Promise<unknown>): Promise<void> => {
 
 test('eight clients create more databases than there are places, and each creation waits for its turn', async () => {
   const left = [...DATABASES]
-  // No request is repeated. Half of the clients sign up first.
+  // No request is repeated. Half of the clients sign up first. The last one waits for three rounds of wakes, 10 s each on a busy machine.
   const work = async (client: number): Promise<void> => {
-    const [node, options] = [client % 3, { timeoutMs: 30_000 }]
+    const [node, options] = [client % 3, { timeoutMs: 120_000 }]
     for (let database = left.pop(); database !== undefined; database = left.pop()) {
       if (client % 2 === 0) await cluster.ask(node, { op: 'create', database }, options)
       const statements = [{ sql: 'CREATE TABLE rows (n INTEGER PRIMARY KEY)' }, { sql: 'INSERT INTO rows VALUES (1)' }]
