@@ -256,7 +256,8 @@ export const describeAccess = (of: () => TestCluster): void =>
     test('slow bodies and unread answers do not grow the gateway beyond its bound, and others are served', async () => {
       const { gateway } = cluster
       const before = residentMiB(gateway.pid)
-      const body = JSON.stringify({ database: DATABASE, sql: 'SELECT hex(zeroblob(2000000)) AS a' })
+      // `concurrent_requests` bounds the results that are still arriving from the nodes. Larger ones would hide the bound on bytes.
+      const body = JSON.stringify({ database: DATABASE, sql: 'SELECT hex(zeroblob(1000000)) AS a' })
       const attackers = await Promise.all(
         Array.from({ length: 200 }, async (_, at) => {
           const deaf = at % 4 === 0
@@ -277,7 +278,7 @@ export const describeAccess = (of: () => TestCluster): void =>
       process.stdout.write(
         `\n200 slow bodies (300 MB announced as 1.2 GB) and unread answers: gateway ${before.toFixed(0)} MiB before, ${most.toFixed(0)} at most\n`,
       )
-      // What is counted is held as bytes, as text and as garbage for a while. Without a bound it would be 500 MB, times that.
+      // What is counted is held as bytes, as text and as garbage for a while. Without a bound it would be 300 MB, times that.
       expect(most - before).toBeLessThan(5 * BUFFERED_MIB)
       await eventually('the gateway serves as before', async () => {
         return (await cluster.http.request('/v1/database/list')).status === 200
