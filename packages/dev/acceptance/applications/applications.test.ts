@@ -30,7 +30,8 @@ let cluster: TestCluster
 beforeAll(async () => {
   cluster = await startTestCluster({ sets: ['http.listen=127.0.0.1:0', 'http.processes=1'], gateway: false })
 })
-afterAll(() => cluster?.stop())
+// The installed packages of all applications are deleted too.
+afterAll(() => cluster?.stop(), LIMIT_MS)
 
 test.each(APPLICATIONS)(
   '%s runs unchanged',
