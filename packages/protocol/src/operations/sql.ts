@@ -170,7 +170,7 @@ export type JsonForm = 'arrays' | 'arraysAndObjects'
 export interface WriteResult extends Partial<RowsResult> {
   readonly rowsAffected: number
   readonly lastInsertId: number | bigint
-  /** Only with `types`: the statement has certainly inserted the rowid 0. @internal */
+  /** Only with `types`: the statement has certainly inserted the rowid 0. */
   readonly insertedZero?: true
 }
 
