@@ -47,12 +47,14 @@ export const tagInSlices = async (text: string): Promise<string> => {
 /** Yields how many long integers it has left without a tag so far. */
 function* tagInSteps(text: string): Generator<number, string, undefined> {
   const pieces: string[] = []
-  let [copied, tokens, strays] = [0, 0, 0]
+  let [tagged, copied, tokens, strays] = ['', 0, 0, 0]
   /** 1 among the values of `args`, more within one of them, and 0 elsewhere. */
   let depth = 0
   TOKEN.lastIndex = 0
   for (let found = TOKEN.exec(text); found !== null; found = TOKEN.exec(text)) {
     if (++tokens % STEP_TOKENS === 0) {
+      // One join of all pieces would hold the event loop.
+      tagged += pieces.splice(0).join('')
       // Other requests use the same expression meanwhile.
       const { lastIndex } = TOKEN
       yield strays
@@ -76,7 +78,7 @@ function* tagInSteps(text: string): Generator<number, string, undefined> {
       copied = TOKEN.lastIndex
     }
   }
-  return copied === 0 ? text : pieces.join('') + text.slice(copied)
+  return copied === 0 ? text : tagged + pieces.join('') + text.slice(copied)
 }
 
 /** @returns what precedes the number in its tagged form, if it needs one */
