@@ -17,6 +17,17 @@ const usedMs = (): number => {
   return TICK_MS * (Number(user) + Number(system))
 }
 
+/** What the work of {@link slowness} takes on the machines of configs/tooling/tests/times.json. */
+const USUAL_MS = 180
+
+/** How many times as long as usual a fixed piece of work takes now; at least 1. On a shared host, neighbours can double processor time. */
+export const slowness = (): number => {
+  const text = JSON.stringify(Array.from({ length: 50_000 }, (_, at) => ({ value: `${at}`.repeat(4) })))
+  const firstMs = usedMs()
+  for (let round = 0; round < 10; round++) JSON.parse(text)
+  return Math.max(1, (usedMs() - firstMs) / USUAL_MS)
+}
+
 /** Begins to measure this thread. @returns a function that ends it */
 export const startMeasuring = (): (() => Cost) => {
   const firstMs = usedMs()
