@@ -11,8 +11,8 @@ const MINUTE_MS = 60_000
 const JOB_LIMIT_MS = 20 * MINUTE_MS * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1)
 /** All variants of a file take up to this many times as long as the first. */
 const VARIANTS_FACTOR = 5
-/** Jobs that run when the time is up may take this much longer. */
-const GRACE_MS = 7 * MINUTE_MS
+/** Jobs that run when the time is up may take this much longer. The summary must come before `.ci/run` ends the runner. */
+const GRACE_MS = MINUTE_MS
 
 const print = (text) => process.stdout.write(`${text}\n`)
 
