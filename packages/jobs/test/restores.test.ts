@@ -5,6 +5,7 @@ import { gzipSync } from 'node:zlib'
 import { Backups, type BackupsComponents, DirectoryStore } from '@dbcluster/backup'
 import type { CallerRequest } from '@dbcluster/coordinator'
 import {
+  AWAITED_LIFE,
   type BackupInfo,
   DbClusterError,
   type ForwardRequest,
@@ -226,6 +227,28 @@ describe('the past of an earlier database of a name', () => {
     const outcome = await replacing(world, { network, replace: false }).catch(({ code }) => ({ code }))
     expect(outcome).toMatchObject(isOwn ? { rows: 2 } : { code: 'CONFLICT' })
     expect(await replacing(world, { network, as: 'other' })).toMatchObject({ rows: 2 })
+  })
+
+  test('in a lost network is restored with a note if its keys stay inactive', async () => {
+    const network = 'a'.repeat(32)
+    const { backups } = await storeWithBackupOf('app_users', network)
+    const world = worldWith({ removed: [], optional: { backups } })
+    const { coordinator } = world.components
+    const { ask } = coordinator
+    const grant = { app: 'app', databases: ['users'], life: AWAITED_LIFE }
+    Object.assign(coordinator, {
+      keys: () => [{ id: 'k', grant }],
+      ask: async (request: CallerRequest) => {
+        if (request.kind === 'putKey') throw new Error('disk full')
+        const answer = await ask(request)
+        if (request.kind === 'seed') world.records.set(request.name, later({ seed: request.seed }))
+        return answer
+      },
+    })
+    expect(await replacing(world, { network, replace: false })).toMatchObject({
+      rows: 2,
+      notes: [expect.stringMatching(/^Could not activate the database's keys.*backup restore-all/)],
+    })
   })
 })
 

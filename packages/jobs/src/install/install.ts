@@ -6,7 +6,6 @@ import {
   type KeyListComponents,
   quotaOf,
   requireSettings,
-  resumeKeys,
   runningJobsOfApp,
   withNetwork,
 } from '@dbcluster/admin'
@@ -23,14 +22,14 @@ import {
   toDbClusterError,
 } from '@dbcluster/protocol'
 import { type RequestContext, usedBytesOf } from '@dbcluster/replica'
-import { quoteIdentifier } from '@dbcluster/sql'
 import { nextAncestors } from '../erasure/owners.js'
 import type { JobContext, Stage, StartJob } from '../work.js'
 import { nextBranchPoints } from './branch-point.js'
 import { carryMarks } from './carry-marks.js'
 import { checkUnreserved, type UnreservedComponents } from './check-unreserved.js'
-import { hasTables, runOwn, seedDatabase, seedIfEmpty } from './empty-target.js'
+import { hasTables, seedDatabase, seedIfEmpty } from './empty-target.js'
 import { splitSettings } from './first-settings.js'
+import { type FollowUp, planFollowUp } from './follow-up.js'
 import { prepareLife } from './other-life.js'
 import { awaitDecision, INSTALLED, seedOf } from './outcome.js'
 import { type InstallPlan, type InstallRequest, planInstall, type Situation } from './plan.js'
@@ -116,8 +115,7 @@ export class Install {
         result = withNotes(done, notes)
         return job.intend({ generation: coordinator.record(this.#name)?.decree.generation ?? 0, result })
       }
-      const notes = await this.#install({ ...fetched, seed, file, decreed }, job, intend)
-      if (fromNetwork !== undefined) await resumeKeys(this.#node, this.#name, fromNetwork)
+      const notes = await this.#install({ ...fetched, seed, file, decreed, fromNetwork }, job, intend)
       return withNotes(done, notes)
     } catch (error) {
       const isUndecided = toDbClusterError(error).code === 'OUTCOME_UNKNOWN'
@@ -129,17 +127,19 @@ export class Install {
   }
 
   /**
-   * Asks the network to create the database from the fetched file. Then runs the follow-up steps: rebuilds indexes, and applies remaining settings.
+   * Asks the network to create the database from the fetched file. Then runs the follow-up steps.
    * @param intend a function that saves messages about the remaining follow-up steps. The user gets them if the job is interrupted
    * @returns messages for the user about follow-up steps that failed
    */
   async #install(
-    fetched: Fetched & Pick<SeedSchema, 'decreed'> & { readonly seed: string; readonly file: string },
+    fetched: Fetched &
+      Pick<SeedSchema, 'decreed'> &
+      Pick<FollowUp, 'fromNetwork'> & { readonly seed: string; readonly file: string },
     job: JobContext,
     intend: (notes: readonly string[]) => Promise<void>,
   ): Promise<readonly string[]> {
     const { backups, coordinator, replicas } = this.#node
-    const [{ seed, file, computedIndexes = [] }, { signal }] = [fetched, job]
+    const [{ seed, file, fromNetwork, computedIndexes: indexes = [] }, { signal }] = [fetched, job]
     const [usedBytes, bytes] = await Promise.all([usedBytesOf(file), replicas.seeds.bytes(seed)])
     await this.#checkUnreserved()
     const ahead = await this.#jobsAhead(job.id)
@@ -167,7 +167,9 @@ export class Install {
       const progress = replicas.seeds.progress(seed)
       return { phase: 'replicating', bytes: fetched.report.bytes, ...(progress !== undefined && { progress }) }
     })
-    await intend(leftUndone(this.#name, computedIndexes, later))
+    const database = this.#request.target
+    const followUp = planFollowUp(this.#node, this.#context, { database, indexes, settings: later, fromNetwork })
+    await intend(followUp.leftUndone)
     const make = async (onBegun?: () => void): Promise<readonly string[]> => {
       const seen = { request: this.#request, seenGeneration: this.#seenGeneration }
       if (replaces === 'empty') await seedIfEmpty(this.#node, this.#context, { seen, request, signal })
@@ -175,7 +177,7 @@ export class Install {
         await (this.#fence?.replace(request, signal) ??
           seedDatabase(this.#node, { ...request, replacesUpTo: 0 }, signal))
       onBegun?.()
-      return [...(await this.#reindex(computedIndexes)), ...(await this.#set(later))]
+      return followUp.run()
     }
     // Create the database. If the history is enabled, also store the file as the first backup, on which later writes can be replayed.
     return backups?.withFirstImage({ database: this.#name, seed, file }, make) ?? make()
@@ -249,52 +251,7 @@ export class Install {
     const own = rankOf(jobs.find(({ job }) => job === id))
     return jobs.filter((other) => other.status.phase === 'replicating' || rankOf(other) < own)
   }
-
-  /**
-   * Rebuilds the indexes on computed values, because the file may come from a SQLite that computes them differently.
-   * rqlited cannot change a row if the row's index entry has an unexpected value.
-   * @returns a warning for each index that could not be rebuilt. The import still succeeds
-   */
-  async #reindex(indexes: readonly string[]): Promise<readonly string[]> {
-    const record = this.#node.coordinator.database(this.#name)
-    if (record === undefined) return []
-    const notes: string[] = []
-    for (const index of indexes) {
-      const sql = reindexOf(index)
-      const operation = { op: 'execute', database: this.#request.target, statement: { sql } } as const
-      await runOwn(this.#node, this.#context, { record, operation }).catch((error: unknown) => {
-        const { message } = toDbClusterError(error)
-        notes.push(`${sql} failed: ${message}. Run it yourself, because rqlited's SQLite may compute other entries`)
-      })
-    }
-    return notes
-  }
-
-  /** Applies settings to the newly created database. A failure does not fail the job. @returns a message for the user if the change fails */
-  async #set(change: SettingValues): Promise<readonly string[]> {
-    const [name, keys] = [this.#name, Object.keys(change).join(', ')]
-    try {
-      if (keys !== '') await this.#node.coordinator.ask({ kind: 'changeSettings', name, change })
-      return []
-    } catch (error) {
-      const { message } = toDbClusterError(error)
-      return [`Could not restore ${keys}: ${message}. \`dbcluster db set ${name}\` shows and changes the settings`]
-    }
-  }
 }
-
-const reindexOf = (index: string): string => `REINDEX main.${quoteIdentifier(index)}`
 
 const withNotes = (result: Stage, more: readonly string[]): Stage =>
   more.length === 0 ? result : { ...result, notes: [...(result.notes ?? []), ...more] }
-
-/** Returns the messages to show if the job is interrupted after creating the database. Jobs never resume, so the user must do the remaining steps. */
-const leftUndone = (name: string, indexes: readonly string[], later: SettingValues): readonly string[] => [
-  ...indexes.map(
-    (index) => `The job was interrupted. Run ${reindexOf(index)}, because rqlited's SQLite may compute other entries`,
-  ),
-  ...Object.keys(later).map(
-    (key) =>
-      `The job was interrupted, and may not have restored ${key}. \`dbcluster db set ${name}\` shows and changes it`,
-  ),
-]
