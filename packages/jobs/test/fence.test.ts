@@ -7,6 +7,7 @@ import {
   type DatabaseRecord,
   DbClusterError,
   type ForwardRequest,
+  LIMITS,
   type Operation,
   type OperationResults,
   type StopRecord,
@@ -94,8 +95,8 @@ const follow = async (first: TransferStatus): Promise<TransferStatus> => {
 }
 const run = async (operation: Operation): Promise<TransferStatus> => follow(await world.result(operation))
 const beginImport = (): Promise<TransferStatus> => world.result({ op: 'import', database: 'shop', replace: true })
-const upload = async (status: TransferStatus): Promise<TransferStatus> => {
-  await world.result({ op: 'writePart', transfer: status.transfer, at: 0, bytes: Buffer.from('CREATE TABLE t (a);') })
+const upload = async (status: TransferStatus, at = 0): Promise<TransferStatus> => {
+  await world.result({ op: 'writePart', transfer: status.transfer, at, bytes: Buffer.from('CREATE TABLE t (a);') })
   return follow(status)
 }
 
@@ -174,8 +175,15 @@ describe('an import with replace', () => {
   test('lets its target acknowledge no write while the file arrives', async () => {
     await begin()
     const status = await beginImport()
+    // The first status may come before the job has begun. A part waits for that.
+    await world.result({
+      op: 'writePart',
+      transfer: status.transfer,
+      at: 0,
+      bytes: Buffer.from('CREATE TABLE first (a);'.padEnd(LIMITS.partBytes)),
+    })
     await expectFenced()
-    await upload(status)
+    await upload(status, LIMITS.partBytes)
     expect(isSwitched).toBe(true)
   })
 
