@@ -13,9 +13,9 @@ const soon = async (what, call) => {
       result = await call()
       return true
     } catch (error) {
-      // While the network grows, the move of a replica can wake a database that is asked to sleep.
-      const wasWoken = error.code === 'CONFLICT' && error.message.includes('woke it meanwhile')
-      if (error.retryable !== true && error.code !== 'OUTCOME_UNKNOWN' && !wasWoken) throw error
+      // While the network grows, the move of a replica can keep a database from sleeping.
+      const isBusy = error.code === 'CONFLICT' && error.hint?.includes('try again in a moment')
+      if (error.retryable !== true && error.code !== 'OUTCOME_UNKNOWN' && !isBusy) throw error
       last = error
       return false
     }
