@@ -1,12 +1,15 @@
 /**
  * Type-checks the `ts` and `js` examples of the READMEs and of docs/ against the sources, in one run of the compiler.
+ * The examples of the last release must compile too, apart from the breaks whose names the changelog shows.
  * A block continues the program of the blocks before it, unless it imports a package: then it begins a new one.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { attempt, createReport, ROOT, withTempDir, workspacePackages } from './check-report.mjs'
+import { dirname, join } from 'node:path'
+import { attempt, createReport, ROOT, run, withTempDir, workspacePackages } from './check-report.mjs'
+import { announcedNames, LAST_RELEASE } from './surface/promise.mjs'
 
 const BLOCK = /^```(ts|js)\b.*\n([\s\S]*?)^```$/gm
+const USER_PAGE = /^(README|docs\/[\w-]+|(packages|apps)\/[\w-]+\/README)\.md$/
 const IMPORTS_PACKAGE = /\bfrom '(?!node:)/
 /** The root has the TypeScript that tools use as a library. The packages have the fast one. */
 const TSC = join(ROOT, 'packages/protocol/node_modules/.bin/tsc')
@@ -18,9 +21,18 @@ const pages = [
   ...packages.flatMap(({ folder, path }) => (readdirSync(path).includes('README.md') ? [`${folder}/README.md`] : [])),
 ].filter((file) => file.endsWith('.md'))
 
+const released = (file) => `${LAST_RELEASE.commit}:${file}`
+const isReleased = (page) => page.startsWith(released(''))
+const read = (page) => (isReleased(page) ? run('git', ['show', page]) : readFileSync(join(ROOT, page), 'utf8'))
+const privateFolders = packages.filter(({ manifest }) => manifest.private).map(({ folder }) => folder)
+const releasedPages = run('git', ['ls-tree', '-r', '--name-only', LAST_RELEASE.commit])
+  .split('\n')
+  .filter((file) => USER_PAGE.test(file) && !privateFolders.includes(dirname(file)))
+  .map(released)
+
 /** Each line of code keeps the number that it has in the page, so the compiler's errors point there. */
 const programsOf = (page) => {
-  const text = readFileSync(join(ROOT, page), 'utf8')
+  const text = read(page)
   const programs = []
   for (const { 1: language, 2: code, index } of text.matchAll(BLOCK)) {
     if (programs.length === 0 || IMPORTS_PACKAGE.test(code)) programs.push({ page, language, code: '' })
@@ -69,14 +81,19 @@ const compile = (programs) =>
       )
   })
 
-const programs = pages.flatMap(programsOf)
+const announced = announcedNames()
+/** The compiler quotes the name that it misses. */
+const isAnnounced = (fault) =>
+  isReleased(fault) && announced.has(/(?:[Pp]roperty|member(?: named)?|and) '(\w+)'/.exec(fault)?.[1])
+
+const programs = [...pages, ...releasedPages].flatMap(programsOf)
 console.log(`compiling ${programs.length} examples`)
-const faults = await compile(programs)
+const faults = (await compile(programs)).filter((fault) => !isAnnounced(fault))
 const isIn = (page, fault) => fault.startsWith(`${page}:`)
 const report = createReport()
 for (const page of new Set(programs.map((program) => program.page)))
   await report.check(`the examples of ${page} compile`, () => faults.filter((fault) => isIn(page, fault)))
 await report.check('the code that the examples import compiles', () =>
-  faults.filter((fault) => !pages.some((page) => isIn(page, fault))),
+  faults.filter((fault) => !programs.some(({ page }) => isIn(page, fault))),
 )
 report.finish()

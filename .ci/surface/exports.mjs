@@ -1,55 +1,40 @@
-/** Writes what the published packages export in TypeScript's notation, with the types as the compiler has resolved them. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { join, relative } from 'node:path'
+/** Writes the documented exports of the SDK in TypeScript's notation, with the types as the compiler has resolved them. */
+import { join } from 'node:path'
 import ts from 'typescript'
+import { ROOT } from '../check-report.mjs'
 import { key, object } from './notation.mjs'
+import { documentedNames } from './promise.mjs'
 
 const { TypeFlags: Type, SymbolFlags: Kind, ObjectFlags } = ts
-const SOURCE = '@dbcluster/source'
 /** A longer text is a message or a pattern, whose words are no promise. */
 const LITERAL_MAX_CHARS = 60
 
-/** The entry points that are published, except `./internal`, which is no promise. */
-const entryPoints = (root) =>
-  readdirSync(join(root, 'packages')).flatMap((folder) => {
-    const manifestFile = join(root, 'packages', folder, 'package.json')
-    if (!existsSync(manifestFile)) return []
-    const manifest = JSON.parse(readFileSync(manifestFile, 'utf8'))
-    if (manifest.private) return []
-    return Object.keys(manifest.publishConfig?.exports ?? manifest.exports).flatMap((path) => {
-      const source = manifest.exports[path]?.[SOURCE]
-      if (source === undefined || path === './internal') return []
-      return { folder, name: manifest.name + path.slice(1), file: join(root, 'packages', folder, source) }
-    })
-  })
+/** The entry points that the manual describes. The other packages promise only their examples, which check-examples.mjs compiles. */
+const ENTRIES = {
+  '@dbcluster/client': join(ROOT, 'packages/client/src/index.ts'),
+  '@dbcluster/client/libp2p': join(ROOT, 'packages/client/src/libp2p.ts'),
+  'dbcluster/testing': join(ROOT, 'apps/cli/src/testing/index.ts'),
+}
 
-/** The one entry of the package `dbcluster` that is no other package's too. Releases before 0.6.0 lack it. */
-const testingEntry = (root) =>
-  [{ folder: 'testing', name: 'dbcluster/testing', file: join(root, 'apps/cli/src/testing/index.ts') }].filter(
-    ({ file }) => existsSync(file),
-  )
-
-/** The exports of the checkout at `root`: a text for each package, by the name of its folder. */
-export const describeExports = (root) => {
-  const entries = [...entryPoints(root), ...testingEntry(root)]
-  const base = ts.readConfigFile(join(root, 'tsconfig.base.json'), ts.sys.readFile).config.compilerOptions
-  const { options } = ts.convertCompilerOptionsFromJson(base, root)
-  const types = { types: ['node'], typeRoots: [join(root, 'node_modules/@types')] }
+/** The exports that the manual names, and all types that they lead to. */
+export const describeExports = () => {
+  const base = ts.readConfigFile(join(ROOT, 'tsconfig.base.json'), ts.sys.readFile).config.compilerOptions
+  const { options } = ts.convertCompilerOptionsFromJson(base, ROOT)
+  const types = { types: ['node'], typeRoots: [join(ROOT, 'node_modules/@types')] }
   const host = { ...ts.createCompilerHost(options), jsDocParsingMode: ts.JSDocParsingMode.ParseNone }
-  const rootNames = entries.map(({ file }) => file)
-  const program = ts.createProgram({ rootNames, options: { ...options, ...types }, host })
+  const program = ts.createProgram({ rootNames: Object.values(ENTRIES), options: { ...options, ...types }, host })
   const checker = program.getTypeChecker()
-  const printer = new Printer(program, root)
-  const modules = entries.map((entry) => {
+  const printer = new Printer(program)
+  const documented = documentedNames()
+  const modules = Object.entries(ENTRIES).map(([entry, file]) => {
     const exported = checker
-      .getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(entry.file)))
+      .getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(file)))
       .map((one) => ({ name: one.name, symbol: one.flags & Kind.Alias ? checker.getAliasedSymbol(one) : one }))
       .sort((a, b) => (a.name < b.name ? -1 : 1))
     for (const { symbol } of exported) if (symbol.flags & Kind.Type) printer.reserve(symbol)
-    return { exported, ...entry }
+    return { entry, exported: exported.filter(({ name }) => documented.has(name)) }
   })
-  const texts = {}
-  for (const { folder, name: entry, exported } of modules) {
+  const texts = modules.map(({ entry, exported }) => {
     const lines = exported.flatMap(({ name, symbol }) => {
       const local = symbol.flags & Kind.Type ? printer.declare(symbol) : undefined
       return [
@@ -57,12 +42,10 @@ export const describeExports = (root) => {
         ...(local === undefined ? [] : [`export { ${local === name ? name : `${local} as ${name}`} }`]),
       ]
     })
-    texts[folder] = `${texts[folder] ?? ''}declare module '${entry}' ${object(lines, 0)}\n`
-  }
-  for (const [, { folder, text }] of [...printer.declared].sort(([a], [b]) => (a < b ? -1 : 1))) {
-    texts[folder] = `${texts[folder] ?? ''}${text}\n`
-  }
-  return texts
+    return `declare module '${entry}' ${object(lines, 0)}`
+  })
+  const declared = [...printer.declared].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, text]) => text)
+  return `${[...texts, ...declared].join('\n')}\n`
 }
 
 /** Prints types. Each type of ours that has a name is declared once, under a name that no other type has. */
@@ -71,10 +54,9 @@ class Printer {
   #names = new Map()
   #symbols = new Map()
 
-  constructor(program, root) {
+  constructor(program) {
     this.program = program
     this.checker = program.getTypeChecker()
-    this.root = root
   }
 
   /** Gives a symbol its name. Exported symbols come first, so they keep their own. */
@@ -94,12 +76,12 @@ class Printer {
   declare(symbol) {
     const name = this.reserve(symbol)
     if (this.declared.has(name)) return name
-    const [top, folder] = relative(this.root, fileOf(symbol).fileName).split('/')
-    const declaration = { folder: top === 'apps' ? 'testing' : folder }
-    this.declared.set(name, declaration)
+    // The type may contain itself.
+    this.declared.set(name, '')
     const type = this.checker.getDeclaredTypeOfSymbol(symbol)
     const isAlias = (this.#symbols.get(type) ?? symbol) !== symbol
-    declaration.text = `type ${name}${this.#parameters(symbol)} = ${isAlias ? this.print(type) : this.#expand(type, [])}`
+    const text = isAlias ? this.print(type) : this.#expand(type, [])
+    this.declared.set(name, `type ${name}${this.#parameters(symbol)} = ${text}`)
     return name
   }
 

@@ -3,10 +3,10 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { build } from 'esbuild'
 import ts from 'typescript'
-import { run, withTempDir } from '../check-report.mjs'
+import { ROOT, run, withTempDir } from '../check-report.mjs'
 import { key, object } from './notation.mjs'
 
-/** Runs in a process of its own, bundled with the sources of a checkout. It uses only what every release exports. */
+/** Runs in a process of its own, bundled with the sources. */
 const PROBE = `
 import { Command } from 'commander'
 import * as config from '../../packages/config/src/index.ts'
@@ -36,11 +36,11 @@ const settings = { node: config.nodeJsonSchema(), gateway: config.gatewayJsonSch
 console.log(JSON.stringify({ commands, routes, openApi, wire, settings, errors: ERROR_CODES }))
 `
 
-const probe = (root) =>
+const probe = () =>
   withTempDir(async (dir) => {
     const outfile = join(dir, 'probe.mjs')
     await build({
-      stdin: { contents: PROBE, resolveDir: join(root, 'apps/cli') },
+      stdin: { contents: PROBE, resolveDir: join(ROOT, 'apps/cli') },
       outfile,
       bundle: true,
       format: 'esm',
@@ -52,15 +52,15 @@ const probe = (root) =>
     return JSON.parse(run(process.execPath, [outfile]))
   })
 
-/** The interfaces of the checkout at `root`: a text for each kind. What programs give is the parameter of a function. */
-export const describeInterfaces = async (root) => {
-  const { commands, routes, openApi, wire, settings, errors } = await probe(root)
+/** A text for each kind of interface. What programs give is the parameter of a function. */
+export const describeInterfaces = async () => {
+  const { commands, routes, openApi, wire, settings, errors } = await probe()
   const given = (schemas) => Object.entries(schemas).map(([name, one]) => [name, `(given: ${fromSchema(one)}) => void`])
   const traits = Object.entries(errors).map(([code, { status, retryable }]) => [
     code,
     `"${status}${retryable ? ', retryable' : ''}"`,
   ])
-  const sources = readSources(root)
+  const sources = readSources()
   const all = {
     routes: describeRoutes(routes, openApi),
     wire: given(wire),
@@ -121,17 +121,17 @@ const describeCommand = ({ path, options, positional }) => {
 }
 
 /** The sources of the published packages and of the apps that may name a flag or a metric. */
-const readSources = (root) =>
+const readSources = () =>
   ['packages', 'apps']
-    .flatMap((parent) => readdirSync(join(root, parent)).map((name) => `${parent}/${name}`))
-    .filter((folder) => existsSync(join(root, folder, 'package.json')))
+    .flatMap((parent) => readdirSync(join(ROOT, parent)).map((name) => `${parent}/${name}`))
+    .filter((folder) => existsSync(join(ROOT, folder, 'package.json')))
     .filter(
-      (folder) => folder.startsWith('apps') || !JSON.parse(readFileSync(join(root, folder, 'package.json'))).private,
+      (folder) => folder.startsWith('apps') || !JSON.parse(readFileSync(join(ROOT, folder, 'package.json'))).private,
     )
     .flatMap((folder) =>
-      readdirSync(join(root, folder, 'src'), { recursive: true })
+      readdirSync(join(ROOT, folder, 'src'), { recursive: true })
         .filter((file) => file.endsWith('.ts'))
-        .map((file) => readFileSync(join(root, folder, 'src', file), 'utf8'))
+        .map((file) => readFileSync(join(ROOT, folder, 'src', file), 'utf8'))
         .filter((text) => /parseArgs\(|'dbcluster_/.test(text))
         .map((text) => ({ folder, nodes: nodesOf(ts.createSourceFile('a.ts', text, ts.ScriptTarget.Latest, true)) })),
     )

@@ -1,10 +1,9 @@
 /** Shows that the comparison fails when it should, and only then. */
 import { compareRecords } from './compare.mjs'
-import { findGrowth } from './growth.mjs'
 
 /** A file of today's surface, what is removed from it, and the fault that must be reported. */
 const REMOVALS = [
-  ['client', 'const createClient:', 'createClient is gone'],
+  ['sdk', 'const createClient:', 'createClient is gone'],
   ['commands', '"--nodes"', 'dbcluster dev(flags).--nodes is gone'],
   ['routes', '"GET /v1/database/list"', 'GET /v1/database/list is gone'],
   ['configuration', 'max_databases', 'node(given).database.max_databases is gone'],
@@ -33,14 +32,6 @@ const CHANGES = [
   ['() => A; type A = { next?: A; x: string }', '() => A; type A = { next?: A }', 'A.x is gone'],
 ]
 
-/** A file of today's surface, the text after which something is added, the addition, and the growth that must be reported. */
-const ADDITIONS = [
-  ['query', "declare module '@dbcluster/query' {", 'const added: number', 'added'],
-  ['query', 'type QueryService = {', 'added: () => void', 'QueryService.added'],
-  ['sql', '', "declare module '@dbcluster/sql/added' {}", '@dbcluster/sql/added'],
-  ['client', "declare module '@dbcluster/client' {", 'const added: number', ''],
-]
-
 const faultsOf = (before, after) =>
   compareRecords(before, after)
     .map(({ path, what }) => `${path} ${what}`)
@@ -60,13 +51,6 @@ export const testComparison = async (report, surface) => {
     REMOVALS.flatMap(([file, name, expected]) => {
       const renamed = surface[file].replace(name, name.replace(/\w(?=\W*$)/, '_'))
       return differs(name, faultsOf({ [file]: surface[file] }, { [file]: renamed }), expected)
-    }),
-  )
-  await report.check('the comparison notices a new export, member and entry of a closed package', () =>
-    ADDITIONS.flatMap(([file, after, added, expected]) => {
-      const grown = surface[file].replace(after, `${after}\n${added}\n`)
-      const paths = findGrowth({ [file]: surface[file] }, { [file]: grown }).map(({ path }) => path)
-      return differs(added, paths.join('; '), expected)
     }),
   )
   await report.check('the comparison distinguishes additions from incompatible changes', () =>
