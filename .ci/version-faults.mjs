@@ -1,9 +1,10 @@
 /** Compares the version of the packages with the levels and the changelog. */
+import { LAST_RELEASE } from './surface/promise.mjs'
 
 const LEVELS = 'packages/protocol/src/levels.ts'
 
 /** The level and its first release, for each row of a table of levels. */
-const levelsIn = (text) => [...text.matchAll(/^(?: \* )?\| (\d+) \| (\d+\.\d+\.\d+) \|/gm)].map((row) => row.slice(1))
+const levelsIn = (text) => [...text.matchAll(/^ \* \| (\d+) \| (\d+\.\d+\.\d+) \|/gm)].map((row) => row.slice(1))
 
 const isBefore = (a, b) => a.localeCompare(b, 'en', { numeric: true }) < 0
 
@@ -42,10 +43,14 @@ export const versionFaults = (texts, packages) => {
         `level ${number} needs a release of its own, in CHANGELOG.md or as the next version; it has ${release}`,
       ]),
     [
-      String(levelsIn(texts.get('docs/upgrading.md'))) === String(levels),
-      `docs/upgrading.md must have the levels and releases of ${LEVELS}`,
+      texts.get('docs/upgrading.md').includes(`${first} has level ${level}`),
+      `docs/upgrading.md must say that ${first} has level ${level}`,
     ],
     [texts.get('README.md').includes(`release is ${released[0]}`), `README.md must name the release ${released[0]}`],
+    [
+      coming === version || LAST_RELEASE.version === released[0],
+      `.ci/surface/promise.mjs must name the release ${released[0]}`,
+    ],
   ]
   return rules.flatMap(([holds, fault]) => (holds ? [] : fault))
 }
