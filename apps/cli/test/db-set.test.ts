@@ -15,10 +15,7 @@ test.each([['max_size'], ['maxsize=1'], ['read_only=yes'], ['labels=plan'], ['la
 
 test('settings are shown as they are typed', () => {
   const settings = { hibernation_timeout: null, max_size: 10_485_760, read_only: false, protected: true }
-  expect(settingPairs({ ...settings, expires_at: '2030-01-31T12:00:00.000Z', labels: { a: 'b' } })).toEqual([
-    'max_size=10MiB',
-    'protected=true',
-    'expires_at=2030-01-31T12:00:00.000Z',
-    'labels.a=b',
-  ])
+  expect(
+    settingPairs({ ...settings, integer_arguments: false, expires_at: '2030-01-31T12:00:00.000Z', labels: { a: 'b' } }),
+  ).toEqual(['max_size=10MiB', 'protected=true', 'expires_at=2030-01-31T12:00:00.000Z', 'labels.a=b'])
 })

@@ -28,6 +28,16 @@ test('the status of a database names the node of each replica', () => {
     replication_factor: 2,
     awake_because: null,
     cluster_id: 'c1',
+    settings: {
+      hibernation_timeout: null,
+      max_size: null,
+      read_only: false,
+      protected: false,
+      integer_arguments: false,
+      expires_at: null,
+      labels: {},
+    },
+    size_limit_bytes: null,
     rqlite_version: '8',
     replicas: [
       replica('12D3A', { leader: true, last_query: new Date(NOW_MS - 5_000).toISOString() }),

@@ -41,7 +41,7 @@ test('top cuts names, so that the table fits the window', () => {
 
 test('db usage prints no control character of a statement', () => {
   const statement = { count: 1_200, errors: 0, rows: 1, own_ms: 25, total_ms: 90_000, p99_ms: 0.08, full_scan: true }
-  const statements = [{ fingerprint: 'SELECT "\x1b[2J\n" FROM t', ...statement }]
+  const statements = [{ fingerprint: 'SELECT "\x1b[2J\n" FROM t', ...statement, plan: null }]
   const usage = { database: 'a', since: '2030-01-01T00:00:00.000Z', ...COUNTS, reads: 1, statements, silent_nodes: [] }
   expect(describeUsage('app_a', usage).split('\n').at(-1)).toBe(
     '25 ms  1.5 min  1,200  0.08 ms     1       0  yes        SELECT "␛[2J␊" FROM t',

@@ -1,12 +1,5 @@
 import { actorOf, MetadataTable } from '@dbcluster/metadata'
-import {
-  DbClusterError,
-  type InteractResult,
-  type Operation,
-  type RowsResult,
-  type SettingValues,
-  type StatementResult,
-} from '@dbcluster/protocol'
+import type { InteractResult, Operation, RowsResult, SettingValues, StatementResult } from '@dbcluster/protocol'
 import { startReplica, type TestReplica } from '@dbcluster/query/test-rqlited'
 import { CREDENTIAL, createWorld, HERE, recordOf, type World } from '@dbcluster/query/test-world'
 import { USED_BYTES } from '@dbcluster/replica'
@@ -247,15 +240,6 @@ describe('integer_arguments', () => {
     set({ integer_arguments: true })
     const lease = await world.service.grant({ credential: CREDENTIAL, database, requests: 0, proven: true })
     expect(lease).toMatchObject({ integerArguments: true })
-  })
-
-  test('is refused at level 3, whose nodes would ignore it', async () => {
-    const requireLevel = (level: number): void => {
-      if (level > 3) throw new DbClusterError('UPGRADE_REQUIRED', 'the network has level 3')
-    }
-    const mixed = createWorld({ records: [recordOf('app_users')], requireLevel })
-    const change = mixed.result({ op: 'changeSettings', database, integer_arguments: true })
-    await expect(change).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' })
   })
 
   test('lets an upsert find the key that an earlier release stored', async () => {

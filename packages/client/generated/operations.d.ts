@@ -663,10 +663,8 @@ export interface MoveStatus {
   readonly to: string
 }
 
-/** The settings of one database, as the API shows them. A node omits the settings that its release does not have. */
+/** The settings of one database, as the API shows them. */
 export interface Settings {
-  /** In a change, labels that are not named stay. Null removes one, or all. */
-  readonly labels: Readonly<Record<string, string>>
   /** Idle time before the database sleeps, such as `30s`; 0 keeps it awake. Null: the default of the nodes. */
   readonly hibernationTimeout: null | string
   /** @deprecated Use `hibernationTimeout`. */ readonly hibernation_timeout: null | string
@@ -678,12 +676,14 @@ export interface Settings {
   /** @deprecated Use `readOnly`. */ readonly read_only: boolean
   /** A deletion or replacement fails with `DATABASE_PROTECTED`. */
   readonly protected: boolean
+  /** A libSQL client's 42 is bound as an INTEGER, and not as 42.0. */
+  readonly integerArguments: boolean
+  /** @deprecated Use `integerArguments`. */ readonly integer_arguments: boolean
   /** When the nodes delete the database, as ISO 8601. A change also takes a duration from now, such as `2d`. Null: never. */
   readonly expiresAt: null | string
   /** @deprecated Use `expiresAt`. */ readonly expires_at: null | string
-  /** A libSQL client's 42 is bound as an INTEGER, and not as 42.0. */
-  readonly integerArguments?: boolean
-  /** @deprecated Use `integerArguments`. */ readonly integer_arguments?: boolean
+  /** In a change, labels that are not named stay. Null removes one, or all. */
+  readonly labels: Readonly<Record<string, string>>
 }
 
 export interface DatabaseStatusResult {
@@ -713,17 +713,14 @@ export interface DatabaseStatusResult {
   /** @deprecated Use `rqliteVersion`. */ readonly rqlite_version: string
   /** Present while the balancer or an operator moves one of its replicas. */
   readonly moving?: MoveStatus
-  /** Absent: the node runs a release before 0.3.0. */
-  readonly settings?: Settings
+  readonly settings: Settings
   /** The `max_size` that applies, its own or that of the nodes. Null: it has no limit. */
-  readonly sizeLimitBytes?: number | null
-  /** @deprecated Use `sizeLimitBytes`. */ readonly size_limit_bytes?: number | null
+  readonly sizeLimitBytes: number | null
+  /** @deprecated Use `sizeLimitBytes`. */ readonly size_limit_bytes: number | null
 }
 
 /** A database with all its settings. */
 export interface SettingsResult {
-  /** In a change, labels that are not named stay. Null removes one, or all. */
-  readonly labels: Readonly<Record<string, string>>
   /** Idle time before the database sleeps, such as `30s`; 0 keeps it awake. Null: the default of the nodes. */
   readonly hibernationTimeout: null | string
   /** @deprecated Use `hibernationTimeout`. */ readonly hibernation_timeout: null | string
@@ -735,12 +732,14 @@ export interface SettingsResult {
   /** @deprecated Use `readOnly`. */ readonly read_only: boolean
   /** A deletion or replacement fails with `DATABASE_PROTECTED`. */
   readonly protected: boolean
+  /** A libSQL client's 42 is bound as an INTEGER, and not as 42.0. */
+  readonly integerArguments: boolean
+  /** @deprecated Use `integerArguments`. */ readonly integer_arguments: boolean
   /** When the nodes delete the database, as ISO 8601. A change also takes a duration from now, such as `2d`. Null: never. */
   readonly expiresAt: null | string
   /** @deprecated Use `expiresAt`. */ readonly expires_at: null | string
-  /** A libSQL client's 42 is bound as an INTEGER, and not as 42.0. */
-  readonly integerArguments?: boolean
-  /** @deprecated Use `integerArguments`. */ readonly integer_arguments?: boolean
+  /** In a change, labels that are not named stay. Null removes one, or all. */
+  readonly labels: Readonly<Record<string, string>>
   readonly database: string
 }
 
@@ -784,7 +783,7 @@ export interface BackupInfo {
   /** @deprecated Use `storedBytes`. */ readonly stored_bytes: number
   /** Rises when the database is deleted or replaced. */
   readonly generation: number
-  /** Absent: a node of version 0.1.0 made the copy. */
+  /** Absent: the backup names none. */
   readonly position?: CopyPosition
   /** It is exactly the state at its position, so the history can be replayed on it. */
   readonly image?: true
@@ -803,7 +802,7 @@ export interface BackupInfo {
 
 /** The state that a restore or a branch has reached. */
 export interface Reached {
-  /** The database holds all writes up to this one. Absent: version 0.1.0 made the backup. */
+  /** The database holds all writes up to this one. Absent: the backup names none. */
   readonly position?: string
   /** RFC 3339: when the source held this state. */
   readonly time: string
@@ -868,7 +867,7 @@ export interface JobStatus {
   readonly notes?: ReadonlyArray<string>
   /** Names the job and its node, for requests that poll or cancel it. */
   readonly transfer: string
-  /** The id of its job. Absent: the node runs a release before 0.4.0. */
+  /** The id of its job. Absent: the caller may not see it, or the SDK reports its own progress. */
   readonly job?: string
   /** The step that the job is in. The last is `done`, or `ready` for an export. */
   readonly phase: "copying" | "writing" | "ready" | "receiving" | "loading" | "checking" | "storing" | "fetching" | "replicating" | "erasing" | "done"
@@ -937,9 +936,9 @@ export interface StatementUsage {
   readonly errors: number
   /** Rows returned or changed. */
   readonly rows: number
-  /** The time that SQLite has worked on them. Releases before 0.4.0 leave it out. */
-  readonly ownMs?: number
-  /** @deprecated Use `ownMs`. */ readonly own_ms?: number
+  /** The time that SQLite has worked on them. */
+  readonly ownMs: number
+  /** @deprecated Use `ownMs`. */ readonly own_ms: number
   /** The time inside the nodes: also the waits for a wake, a lock, other nodes and the commit. */
   readonly totalMs: number
   /** @deprecated Use `totalMs`. */ readonly total_ms: number
@@ -949,8 +948,8 @@ export interface StatementUsage {
   /** Whether SQLite's plan reads a whole table. Null: the plan is not known. */
   readonly fullScan: boolean | null
   /** @deprecated Use `fullScan`. */ readonly full_scan: boolean | null
-  /** The steps of that plan, with two spaces for each level of the tree. Releases before 0.4.0 leave it out. */
-  readonly plan?: ReadonlyArray<string> | null
+  /** The steps of that plan, with two spaces for each level of the tree. */
+  readonly plan: ReadonlyArray<string> | null
 }
 
 /** The usage of one database, summed over the nodes. */
@@ -1230,7 +1229,7 @@ export interface OverviewResult {
     /** How many databases have failed their last test. `problems` names them. */
     readonly failing: number
   }
-  /** Only for operators, and once all nodes run release 0.6.0 or later. */
+  /** Only for operators. */
   readonly scrub?: ScrubStatus
   /** The newest first, at most 50. */
   readonly events: ReadonlyArray<NetworkEvent>
@@ -1416,9 +1415,9 @@ export interface NodeStatus {
   readonly balancer?: "off" | "waiting" | "moving"
   readonly peerId: string
   /** @deprecated Use `peerId`. */ readonly peer_id: string
-  /** `node.name` of its configuration, by default its host name. Empty for a node of an older version. */
+  /** `node.name` of its configuration, by default its host name. */
   readonly name: string
-  /** Host name or IP address by which the other nodes reach it. Empty for a node of an older version. */
+  /** Host name or IP address by which the other nodes reach it. */
   readonly address: string
   readonly health: "healthy" | "suspect" | "unhealthy"
   /** RFC 3339 by the asked node's clock; null when it has not been seen since that node's start. */
@@ -1427,13 +1426,13 @@ export interface NodeStatus {
   readonly databases: number
   readonly maxDatabases: number
   /** @deprecated Use `maxDatabases`. */ readonly max_databases: number
-  /** Replicas that are awake there. Absent, like `max_awake`, until all nodes are upgraded. */
+  /** Replicas that are awake there. Absent, like `max_awake`, until the node has reported them. */
   readonly awake?: number
   readonly maxAwake?: number
   /** @deprecated Use `maxAwake`. */ readonly max_awake?: number
   readonly rqliteVersion: string
   /** @deprecated Use `rqliteVersion`. */ readonly rqlite_version: string
-  /** Its release of dbcluster. Absent: the node that was asked runs 0.1.0, or has no record of this one yet. */
+  /** Its release of dbcluster. Absent: the node that was asked has no record of this one yet. */
   readonly version?: string
   /** The newest level that this release knows. */
   readonly level?: number
@@ -1441,7 +1440,7 @@ export interface NodeStatus {
   readonly draining?: true
   /** Told to operators of a node that is being emptied: databases with a replica there, by full name, the first 100. */
   readonly leaving?: ReadonlyArray<string>
-  /** For operators, of a drained node without replicas. Absent also if it does not answer, or a release before 0.5.0 is on the way. */
+  /** For operators, of a drained node without replicas. Absent also if it does not answer. */
   readonly quarantine?: {
     /** Directories that it deletes once their databases have all replicas. */
     readonly waiting: number
@@ -1466,11 +1465,11 @@ export interface RepairProgress {
 /** The network as one node sees it. */
 export interface NetworkStatus {
   readonly nodes: ReadonlyArray<NodeStatus>
-  /** The level in use (docs/upgrading.md). Absent: the node that was asked runs 0.1.0. */
-  readonly level?: number
+  /** The level in use (docs/upgrading.md). */
+  readonly level: number
   /** The sum over the nodes that answer. Absent: nothing is to repair. */
   readonly repairs?: RepairProgress
-  /** What applies on the asked node to a database without its own setting. Absent: that node runs a release before 0.6.0. */
+  /** What applies on the asked node to a database without its own setting. Absent: see `waiting`. */
   readonly defaultSettings?: {
     /** A duration such as `1m`. With `0`, databases stay awake. */
     readonly hibernationTimeout: string

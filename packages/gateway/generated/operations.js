@@ -102,17 +102,17 @@ const ReplicaStatus = {
 const MoveStatus = { from: { type: "string", description: "The peer id of the node that the replica leaves." }, to: { type: "string", description: "The peer id of the node that gets it." } }
 
 const Settings = {
-  labels: { type: "object", properties: {}, additionalProperties: { type: "string" }, description: "In a change, labels that are not named stay. Null removes one, or all." },
   hibernation_timeout: { type: ["string", "null"], examples: ["30s"], description: "Idle time before the database sleeps, such as `30s`; 0 keeps it awake. Null: the default of the nodes." },
   max_size: { type: ["integer", "null"], title: "bytes", description: "Bytes that rows and indexes may take; 0 for no limit. A change also takes `10MiB`. Null: the default of the nodes." },
   read_only: { type: "boolean", description: "Writes, imports and restores fail with `DATABASE_READ_ONLY`." },
   protected: { type: "boolean", description: "A deletion or replacement fails with `DATABASE_PROTECTED`." },
+  integer_arguments: { type: "boolean", description: "A libSQL client's 42 is bound as an INTEGER, and not as 42.0." },
   expires_at: {
     type: ["string", "null"],
     examples: ["2030-01-31T12:00:00.000Z"],
     description: "When the nodes delete the database, as ISO 8601. A change also takes a duration from now, such as `2d`. Null: never.",
   },
-  integer_arguments: { type: "boolean", description: "A libSQL client's 42 is bound as an INTEGER, and not as 42.0." },
+  labels: { type: "object", properties: {}, additionalProperties: { type: "string" }, description: "In a change, labels that are not named stay. Null removes one, or all." },
 }
 
 const DatabaseStatusResult = {
@@ -130,22 +130,22 @@ const DatabaseStatusResult = {
   cluster_id: { type: "string" },
   rqlite_version: { type: "string" },
   moving: { type: "object", properties: MoveStatus, required: ["from", "to"], description: "Present while the balancer or an operator moves one of its replicas." },
-  settings: { type: "object", properties: Settings, required: ["labels", "hibernation_timeout", "max_size", "read_only", "protected", "expires_at"], description: "Absent: the node runs a release before 0.3.0." },
+  settings: { type: "object", properties: Settings, required: ["hibernation_timeout", "max_size", "read_only", "protected", "integer_arguments", "expires_at", "labels"] },
   size_limit_bytes: { type: ["integer", "null"], description: "The `max_size` that applies, its own or that of the nodes. Null: it has no limit." },
 }
 
 const SettingsResult = {
-  labels: { type: "object", properties: {}, additionalProperties: { type: "string" }, description: "In a change, labels that are not named stay. Null removes one, or all." },
   hibernation_timeout: { type: ["string", "null"], examples: ["30s"], description: "Idle time before the database sleeps, such as `30s`; 0 keeps it awake. Null: the default of the nodes." },
   max_size: { type: ["integer", "null"], title: "bytes", description: "Bytes that rows and indexes may take; 0 for no limit. A change also takes `10MiB`. Null: the default of the nodes." },
   read_only: { type: "boolean", description: "Writes, imports and restores fail with `DATABASE_READ_ONLY`." },
   protected: { type: "boolean", description: "A deletion or replacement fails with `DATABASE_PROTECTED`." },
+  integer_arguments: { type: "boolean", description: "A libSQL client's 42 is bound as an INTEGER, and not as 42.0." },
   expires_at: {
     type: ["string", "null"],
     examples: ["2030-01-31T12:00:00.000Z"],
     description: "When the nodes delete the database, as ISO 8601. A change also takes a duration from now, such as `2d`. Null: never.",
   },
-  integer_arguments: { type: "boolean", description: "A libSQL client's 42 is bound as an INTEGER, and not as 42.0." },
+  labels: { type: "object", properties: {}, additionalProperties: { type: "string" }, description: "In a change, labels that are not named stay. Null removes one, or all." },
   database: { type: "string" },
 }
 
@@ -174,7 +174,7 @@ const BackupInfo = {
   taken_at: { type: "string", description: "RFC 3339, by the clock of the node that made it." },
   stored_bytes: { type: "integer", description: "What it takes in the store, compressed." },
   generation: { type: "integer", description: "Rises when the database is deleted or replaced." },
-  position: { type: "object", properties: CopyPosition, required: ["recovery", "index"], description: "Absent: a node of version 0.1.0 made the copy." },
+  position: { type: "object", properties: CopyPosition, required: ["recovery", "index"], description: "Absent: the backup names none." },
   image: { type: "boolean", const: true, description: "It is exactly the state at its position, so the history can be replayed on it." },
   empty: { type: "boolean", const: true, description: "The generation had never had a table when it was copied." },
   damaged: { type: "boolean", const: true, description: "Only in lists: its record cannot be read, or is that of another backup. A check also reads the file." },
@@ -187,7 +187,7 @@ const BackupInfo = {
 }
 
 const Reached = {
-  position: { type: "string", description: "The database holds all writes up to this one. Absent: version 0.1.0 made the backup." },
+  position: { type: "string", description: "The database holds all writes up to this one. Absent: the backup names none." },
   time: { type: "string", description: "RFC 3339: when the source held this state." },
 }
 
@@ -220,7 +220,7 @@ const TransferStatus = {
   orphans: { type: "array", items: { type: "object", properties: OrphanRows, required: ["table", "parent", "rows"] }, description: "The import has kept these rows, as SQLite does." },
   notes: { type: "array", items: { type: "string" }, description: "One line for each guess about a text file, and for each kind of value that may surprise." },
   transfer: { type: "string", description: "Names the job and its node, for requests that poll or cancel it." },
-  job: { type: "string", description: "The id of its job. Absent: the node runs a release before 0.4.0." },
+  job: { type: "string", description: "The id of its job. Absent: the caller may not see it, or the SDK reports its own progress." },
   phase: {
     type: "string",
     enum: ["copying", "writing", "ready", "receiving", "loading", "checking", "storing", "fetching", "replicating", "erasing", "done"],
@@ -281,11 +281,11 @@ const StatementUsage = {
   count: { type: "integer" },
   errors: { type: "integer" },
   rows: { type: "integer", description: "Rows returned or changed." },
-  own_ms: { type: "number", description: "The time that SQLite has worked on them. Releases before 0.4.0 leave it out." },
+  own_ms: { type: "number", description: "The time that SQLite has worked on them." },
   total_ms: { type: "number", description: "The time inside the nodes: also the waits for a wake, a lock, other nodes and the commit." },
   p99_ms: { type: "number", description: "Of that time." },
   full_scan: { type: ["boolean", "null"], description: "Whether SQLite's plan reads a whole table. Null: the plan is not known." },
-  plan: { type: ["array", "null"], items: { type: "string" }, description: "The steps of that plan, with two spaces for each level of the tree. Releases before 0.4.0 leave it out." },
+  plan: { type: ["array", "null"], items: { type: "string" }, description: "The steps of that plan, with two spaces for each level of the tree." },
 }
 
 const UsageResult = {
@@ -301,7 +301,7 @@ const UsageResult = {
   since: { type: "string", format: "date-time", description: "RFC 3339. The counts are complete from this time on: the latest start of a node." },
   statements: {
     type: "array",
-    items: { type: "object", properties: StatementUsage, required: ["fingerprint", "count", "errors", "rows", "total_ms", "p99_ms", "full_scan"] },
+    items: { type: "object", properties: StatementUsage, required: ["fingerprint", "count", "errors", "rows", "own_ms", "total_ms", "p99_ms", "full_scan", "plan"] },
     description: "The top statements, by default those with the most own time.",
   },
   silent_nodes: { type: "array", items: { type: "string" }, description: "Peer ids of members that did not answer. Their counts are missing." },
@@ -474,12 +474,7 @@ const OverviewResult = {
     required: ["at", "passed", "failing"],
     description: "The last scheduled test of a restore, by any node. Only for operators, and absent before the first.",
   },
-  scrub: {
-    type: "object",
-    properties: ScrubStatus,
-    required: ["oldest_age_seconds", "nodes", "requested", "damaged", "repairs", "silent_nodes"],
-    description: "Only for operators, and once all nodes run release 0.6.0 or later.",
-  },
+  scrub: { type: "object", properties: ScrubStatus, required: ["oldest_age_seconds", "nodes", "requested", "damaged", "repairs", "silent_nodes"], description: "Only for operators." },
   events: { type: "array", items: { type: "object", properties: NetworkEvent, required: ["at", "kind", "text"] }, description: "The newest first, at most 50." },
 }
 
@@ -591,16 +586,16 @@ const NodeStatus = {
   disk_low: { type: "boolean", description: "Present while its disk is nearly full: it takes no new replicas." },
   balancer: { type: "string", enum: ["off", "waiting", "moving"], description: "Whether its balancer is switched off, waits for its turn, or moves a replica. Absent: it has nothing to move." },
   peer_id: { type: "string" },
-  name: { type: "string", description: "`node.name` of its configuration, by default its host name. Empty for a node of an older version." },
-  address: { type: "string", description: "Host name or IP address by which the other nodes reach it. Empty for a node of an older version." },
+  name: { type: "string", description: "`node.name` of its configuration, by default its host name." },
+  address: { type: "string", description: "Host name or IP address by which the other nodes reach it." },
   health: { type: "string", enum: ["healthy", "suspect", "unhealthy"] },
   last_seen: { type: ["string", "null"], format: "date-time", description: "RFC 3339 by the asked node's clock; null when it has not been seen since that node's start." },
   databases: { type: "integer" },
   max_databases: { type: "integer" },
-  awake: { type: "integer", description: "Replicas that are awake there. Absent, like `max_awake`, until all nodes are upgraded." },
+  awake: { type: "integer", description: "Replicas that are awake there. Absent, like `max_awake`, until the node has reported them." },
   max_awake: { type: "integer" },
   rqlite_version: { type: "string" },
-  version: { type: "string", description: "Its release of dbcluster. Absent: the node that was asked runs 0.1.0, or has no record of this one yet." },
+  version: { type: "string", description: "Its release of dbcluster. Absent: the node that was asked has no record of this one yet." },
   level: { type: "integer", description: "The newest level that this release knows." },
   draining: { type: "boolean", description: "Present while an operator is emptying it." },
 }
@@ -615,13 +610,13 @@ const RepairProgress = {
 
 const NetworkStatus = {
   nodes: { type: "array", items: { type: "object", properties: NodeStatus, required: ["peer_id", "name", "address", "health", "last_seen", "databases", "max_databases", "rqlite_version"] } },
-  level: { type: "integer", description: "The level in use (docs/upgrading.md). Absent: the node that was asked runs 0.1.0." },
+  level: { type: "integer", description: "The level in use (docs/upgrading.md)." },
   repairs: { type: "object", properties: RepairProgress, required: ["waiting", "running", "stuck", "done"], description: "The sum over the nodes that answer. Absent: nothing is to repair." },
   default_settings: {
     type: "object",
     properties: { hibernation_timeout: { type: "string", description: "A duration such as `1m`. With `0`, databases stay awake." }, max_size: { type: "integer", description: "In bytes. 0 means no limit." } },
     required: ["hibernation_timeout", "max_size"],
-    description: "What applies on the asked node to a database without its own setting. Absent: that node runs a release before 0.6.0.",
+    description: "What applies on the asked node to a database without its own setting. Absent: see `waiting`.",
   },
 }
 
@@ -1094,7 +1089,7 @@ export const DECLARED = {
     output: {
       type: "object",
       properties: DatabaseStatusResult,
-      required: ["database", "status", "summary", "replicas_up", "replicas_missing", "replication_factor", "awake_because", "replicas", "cluster_id", "rqlite_version"],
+      required: ["database", "status", "summary", "replicas_up", "replicas_missing", "replication_factor", "awake_because", "replicas", "cluster_id", "rqlite_version", "settings", "size_limit_bytes"],
     },
   },
   hibernate: {
@@ -1108,7 +1103,7 @@ export const DECLARED = {
     output: {
       type: "object",
       properties: DatabaseStatusResult,
-      required: ["database", "status", "summary", "replicas_up", "replicas_missing", "replication_factor", "awake_because", "replicas", "cluster_id", "rqlite_version"],
+      required: ["database", "status", "summary", "replicas_up", "replicas_missing", "replication_factor", "awake_because", "replicas", "cluster_id", "rqlite_version", "settings", "size_limit_bytes"],
     },
   },
   wake: {
@@ -1122,7 +1117,7 @@ export const DECLARED = {
     output: {
       type: "object",
       properties: DatabaseStatusResult,
-      required: ["database", "status", "summary", "replicas_up", "replicas_missing", "replication_factor", "awake_because", "replicas", "cluster_id", "rqlite_version"],
+      required: ["database", "status", "summary", "replicas_up", "replicas_missing", "replication_factor", "awake_because", "replicas", "cluster_id", "rqlite_version", "settings", "size_limit_bytes"],
     },
   },
   settings: {
@@ -1134,7 +1129,7 @@ export const DECLARED = {
       required: ["database"],
       additionalProperties: false,
     },
-    output: { type: "object", properties: SettingsResult, required: ["labels", "hibernation_timeout", "max_size", "read_only", "protected", "expires_at", "database"] },
+    output: { type: "object", properties: SettingsResult, required: ["hibernation_timeout", "max_size", "read_only", "protected", "integer_arguments", "expires_at", "labels", "database"] },
   },
   changeSettings: {
     summary: "Changes the given settings",
@@ -1170,7 +1165,7 @@ export const DECLARED = {
       required: ["database"],
       additionalProperties: false,
     },
-    output: { type: "object", properties: SettingsResult, required: ["labels", "hibernation_timeout", "max_size", "read_only", "protected", "expires_at", "database"] },
+    output: { type: "object", properties: SettingsResult, required: ["hibernation_timeout", "max_size", "read_only", "protected", "integer_arguments", "expires_at", "labels", "database"] },
   },
   moveReplica: {
     summary: "Starts moving one replica to another node",
@@ -1745,5 +1740,9 @@ export const DECLARED = {
     },
     output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
   },
-  networkStatus: { summary: "Lists the nodes of the network", input: { type: "object", properties: {}, additionalProperties: false }, output: { type: "object", properties: NetworkStatus, required: ["nodes"] } },
+  networkStatus: {
+    summary: "Lists the nodes of the network",
+    input: { type: "object", properties: {}, additionalProperties: false },
+    output: { type: "object", properties: NetworkStatus, required: ["nodes", "level"] },
+  },
 }

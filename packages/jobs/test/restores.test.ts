@@ -7,7 +7,6 @@ import type { CallerRequest } from '@dbcluster/coordinator'
 import {
   AWAITED_LIFE,
   type BackupInfo,
-  DbClusterError,
   type ForwardRequest,
   type OperationResults,
   type TransferStatus,
@@ -99,15 +98,6 @@ describe('without a store for backups', () => {
     test('is restored if it has seen the deletion, and the other nodes have left', async () => {
       expect(await restore(leftWith(1_000, []))).toMatchObject({ rows: 2 })
     })
-  })
-
-  test('a network below its level does not take a database with integer_arguments', async () => {
-    const requireLevel = (level: number): void => {
-      if (level > 3) throw new DbClusterError('UPGRADE_REQUIRED', 'a node is too old')
-    }
-    const world = worldWith({ requireLevel, removed: [{ ...removed, settings: { integer_arguments: true } }] })
-    await expect(restore(world)).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' })
-    expect(world.records.size).toBe(0)
   })
 
   test('a restore right after a replacement waits for the quarantine too', async () => {

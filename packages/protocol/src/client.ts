@@ -7,7 +7,7 @@ export { needsApostrophe } from './encoding/spreadsheet.js'
 export type { ErrorCode } from './error-codes.js'
 export { DbClusterError, type ErrorBody, fromErrorBody, isDbClusterError } from './errors.js'
 export { writeJson } from './json.js'
-export { FIRST_LEVEL } from './levels.js'
+export { FIRST_LEVEL, OLDEST_LEVEL } from './levels.js'
 export { LIMITS } from './limits.js'
 export type { Logger } from './logger.js'
 export { checkAppName, checkDatabaseName } from './names.js'
@@ -101,7 +101,7 @@ export {
 export { importSettingsOf, settingsOfFileName } from './requests/import-settings.js'
 export { decodeRawResponse, encodeWithBody, isJsonMessage } from './requests/raw-request.js'
 export { isStatementRefusal } from './requests/statement-refusal.js'
-export { FIRST_SETTINGS_LEVEL, type NamedSetting, SETTING_NAMES, SETTING_ROWS } from './settings/settings.js'
+export { type NamedSetting, SETTING_NAMES, SETTING_ROWS } from './settings/settings.js'
 export {
   effectOf,
   formatMaxSize,

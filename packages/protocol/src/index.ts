@@ -38,7 +38,6 @@ export {
 export type { StopRecord } from './messages/life.js'
 export type { AcceptorEntry, AcceptorMemory } from './messages/roster.js'
 export {
-  beginsWithDigit,
   checkAppName,
   checkDatabaseName,
   finalName,
@@ -73,7 +72,6 @@ export type {
   OutcomeOperation,
   WatchOperation,
 } from './operations/declaration.js'
-export { hasNameWithDigit } from './operations/field-traits.js'
 export type { ExportFormat, ImportFormat, ImportSettings } from './operations/files.js'
 export type { HistoryRequest, Moment } from './operations/history.js'
 export type { JobFilter } from './operations/jobs.js'
@@ -194,7 +192,6 @@ export type {
   WriteResult,
 } from './operations/sql.js'
 export {
-  hasSelector,
   isDataOperation,
   isKeyed,
   isRepeatable,

@@ -37,9 +37,6 @@ export const checkDatabaseName = (name: unknown): string =>
         LIMITS.databaseNameChars,
       )
 
-/** Whether a database's name, as the app knows it, begins with a digit. Nodes before 0.3.0 refuse such a name. */
-export const beginsWithDigit = (database: string): boolean => database >= '0' && database < ':'
-
 /** The name under which nodes know an app's database, and its directory: `myapp_users`. */
 export const internalName = (app: string, database: string): string =>
   `${checkAppName(app)}_${checkDatabaseName(database)}`

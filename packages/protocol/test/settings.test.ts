@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from '@jest/globals'
-import { levelFor } from '../src/client.js'
 import { LEVEL } from '../src/levels.js'
 import { SETTING_ROWS } from '../src/settings/settings.js'
 import { effectOf, SETTING_KINDS } from '../src/settings/settings-forms.js'
@@ -17,14 +16,6 @@ test('the table in docs/settings.md is that of the code', () => {
 })
 
 test('each setting has a level that this release knows, and a property of its own', () => {
-  expect(SETTING_ROWS.filter(({ level }) => level > LEVEL)).toEqual([])
+  expect(SETTING_ROWS.filter(({ level = LEVEL }) => level > LEVEL)).toEqual([])
   expect(new Set(SETTING_ROWS.map(({ property }) => property)).size).toBe(SETTING_ROWS.length)
 })
-
-test.each([
-  [{}, 3],
-  [{ max_size: 1, labels: { integer_arguments: 'a' } }, 3],
-  [{ max_size: 1, integer_arguments: false }, 4],
-])('a node understands the change %j from level %d', (change, level) =>
-  expect(levelFor({ op: 'changeSettings', database: 'a', ...change })).toBe(level),
-)

@@ -151,7 +151,7 @@ describe('a node without a replica', () => {
       unknown,
       true,
     ],
-    ['a level that is not there', READ, refused('CONSISTENCY_UNSUPPORTED'), false],
+    ['a refusal that is not retryable', READ, refused('NETWORK_MISMATCH'), false],
   ]
   test.each(retries)('tries again or not: %s', async (_, operation, step, again) => {
     const { asked, answer } = scripted([step, answered({ columns: [], rows: [] }, 'nodeA')])

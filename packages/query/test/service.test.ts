@@ -134,6 +134,16 @@ describe('the status of a database', () => {
     replicas_missing: 0,
     awake_because: null,
     cluster_id: 'c'.repeat(32),
+    settings: {
+      hibernation_timeout: null,
+      max_size: null,
+      read_only: false,
+      protected: false,
+      integer_arguments: false,
+      expires_at: null,
+      labels: {},
+    },
+    size_limit_bytes: null,
     replication_factor: 3,
     replicas: [
       {

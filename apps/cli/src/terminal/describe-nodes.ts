@@ -10,7 +10,7 @@ import { OLDEST_LEVEL, UPGRADE_ADVICE } from '@dbcluster/protocol/internal'
 import { table } from './table.js'
 
 /** Formats the output of `node list`: the nodes, any repairs and replica moves, and advice if an admission or an upgrade is unfinished. */
-export const describeNodes = (status: NetworkStatus): string => {
+export const describeNodes = (status: Omit<NetworkStatus, 'level'> & { readonly level?: number }): string => {
   const { waiting, repairs, level = OLDEST_LEVEL } = status
   const nodes = status.nodes.toSorted((a, b) => compareText(a.name, b.name))
   const state = level < OLDEST_LEVEL && nodes.length > 0 ? 'does not serve yet' : 'waits to be admitted to the network'

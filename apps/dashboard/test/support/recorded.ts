@@ -122,9 +122,9 @@ const answersFor = (count: number): Answers => {
       may_create: true,
       operator: true,
     }),
-    // The empty network answers as release 0.5.0 does.
     networkStatus: () => ({
       nodes,
+      level: 7,
       ...(!isEmpty && { default_settings: { hibernation_timeout: '15m', max_size: 0 } }),
     }),
     capacity: () => capacity,
@@ -209,7 +209,8 @@ const answersFor = (count: number): Answers => {
       ...health(0),
       replicas_missing: 0,
       cluster_id: 'one',
-      ...(!isEmpty && { settings: SETTINGS }),
+      settings: SETTINGS,
+      size_limit_bytes: null,
       rqlite_version: '8.43.4',
       replicas: peers.slice(0, 3).map((node) => ({
         peer_id: `peer${node}`,
@@ -289,6 +290,7 @@ const SETTINGS = {
   hibernation_timeout: null,
   max_size: null,
   read_only: false,
+  integer_arguments: false,
   protected: false,
   expires_at: ago(-2 * 86_400),
   labels: { branch_of: 'template' },

@@ -46,10 +46,6 @@ export const changeSettings = async (
   { life, ...given }: SettingsChange & { readonly life?: number | undefined },
 ): Promise<SettingsResult> => {
   const change = readChange(given, settingsOf(record).labels, nowMs())
-  requireSettings(
-    coordinator,
-    Object.keys(change).filter((name) => change[name] !== null),
-  )
   const changed = await coordinator.ask({
     kind: 'changeSettings',
     name: record.name,
@@ -59,10 +55,4 @@ export const changeSettings = async (
   // Wait for the read leases to expire, because serving processes use the old value of `integer_arguments` until then.
   if ('integer_arguments' in change) await pause(LEASE_MS)
   return settingsResult(changed.record)
-}
-
-/** Refuses settings that nodes with an older release would ignore. @throws DbClusterError `UPGRADE_REQUIRED` */
-export const requireSettings = (coordinator: AdminComponents['coordinator'], names: readonly string[]): void => {
-  for (const { name, level } of SETTING_ROWS)
-    if (names.includes(name)) coordinator.requireLevel(level, `the setting ${name}`)
 }

@@ -1,4 +1,11 @@
-import { DbClusterError, FIRST_LEVEL, isDbClusterError, levelFor, type Operation } from '@dbcluster/protocol/client'
+import {
+  DbClusterError,
+  FIRST_LEVEL,
+  isDbClusterError,
+  levelFor,
+  OLDEST_LEVEL,
+  type Operation,
+} from '@dbcluster/protocol/client'
 import { exchange, type Nodes, type Sending } from './exchange.js'
 
 /** Only a narrow token is refused the status, and a node that knows such tokens has this level at least. */
@@ -21,7 +28,7 @@ export class NodeLevels {
    */
   check(peerId: string, operation: Operation, options: Sending): Promise<void> | undefined {
     const needed = levelFor(operation)
-    if (needed <= (this.#levels.get(peerId) ?? FIRST_LEVEL)) return undefined
+    if (needed <= (this.#levels.get(peerId) ?? OLDEST_LEVEL)) return undefined
     return exchange<'networkStatus'>(this.#nodes, peerId, { op: 'networkStatus' }, options).then(
       ({ result }) => {
         const node = result.nodes.find(({ peer_id }) => peer_id === peerId)

@@ -1,19 +1,17 @@
-import { type AdminComponents, readChange, requireSettings } from '@dbcluster/admin'
+import { type AdminComponents, readChange } from '@dbcluster/admin'
 import { authorize } from '@dbcluster/auth'
 import { DbClusterError, OPERATIONS, type SettingValues, type SignUp } from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
 
 /**
  * Converts a new database's labels and settings to their stored form. A caller who sets any of them needs permission for `changeSettings`.
- * @throws DbClusterError `FORBIDDEN`, `INVALID_VALUE`, `UPGRADE_REQUIRED`
+ * @throws DbClusterError `FORBIDDEN`, `INVALID_VALUE`
  */
 export const readFirstSettings = (
   { principal }: RequestContext,
   { labels = {}, settings = {} }: Pick<SignUp, 'labels' | 'settings'>,
-  node: Pick<AdminComponents, 'coordinator' | 'nowMs'>,
+  node: Pick<AdminComponents, 'nowMs'>,
 ): SettingValues => {
-  // Check that all nodes know these settings. The request may be forwarded to a node with an older release, which would refuse unknown names.
-  requireSettings(node.coordinator, Object.keys(settings))
   const change = Object.entries(readChange({ ...settings, labels }, {}, node.nowMs()))
   const values = Object.fromEntries(change.flatMap(([key, value]) => (value === null ? [] : [[key, value]])))
   if (Object.keys(values).length > 0) authorize(principal, OPERATIONS.changeSettings.scope)

@@ -5,7 +5,6 @@ import {
   type JobListComponents,
   type KeyListComponents,
   quotaOf,
-  requireSettings,
   runningJobsOfApp,
   withNetwork,
 } from '@dbcluster/admin'
@@ -138,14 +137,13 @@ export class Install {
     job: JobContext,
     intend: (notes: readonly string[]) => Promise<void>,
   ): Promise<readonly string[]> {
-    const { backups, coordinator, replicas } = this.#node
+    const { backups, replicas } = this.#node
     const [{ seed, file, fromNetwork, computedIndexes: indexes = [] }, { signal }] = [fetched, job]
     const [usedBytes, bytes] = await Promise.all([usedBytesOf(file), replicas.seeds.bytes(seed)])
     await this.#checkUnreserved()
     const ahead = await this.#jobsAhead(job.id)
     // Plan again, because the file's size and settings were unknown when the job started.
     const { replaces, foreignKeys, settings } = await this.#planFile({ ...fetched, usedBytes }, ahead, signal)
-    requireSettings(coordinator, Object.keys(settings))
     const { first, later } = splitSettings({ ...settings, ...this.#copyOfSetting() })
     const request: CallerRequest<'seed'> = {
       kind: 'seed',

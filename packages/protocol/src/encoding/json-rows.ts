@@ -7,7 +7,7 @@ export interface RowsResult {
   readonly rows: readonly (readonly SqlValue[])[]
   /** Declared types of the columns, where they are wanted: `VARCHAR(20)`; null for an expression. */
   readonly types?: readonly (string | null)[]
-  /** With `types`: the numbers that are REALs although they have no fraction, each as `row * columns.length + column`. Releases before 0.3.0 leave it out. */
+  /** With `types`: the numbers that are REALs although they have no fraction, each as `row * columns.length + column`. */
   readonly reals?: readonly number[]
 }
 

@@ -9,7 +9,7 @@ import type { SentStatement } from './sql.js'
 export interface AcrossOperations {
   /** Runs one read statement in each selected database, for one page of them. It wakes none. */
   queryAll: {
-    traits: { scope: 'read'; repeatable: true; long: true; level: 6; http: 'POST /v1/databases/query' }
+    traits: { scope: 'read'; repeatable: true; long: true; http: 'POST /v1/databases/query' }
     input: AcrossRange & {
       statement: SentStatement
       /** How fresh the rows of an awake database must be. `none` counts as `weak`. @default 'weak' */
@@ -23,7 +23,7 @@ export interface AcrossOperations {
 
   /** Lists which of the selected databases have changed since their positions, for one page of them. It wakes none. */
   changes: {
-    traits: { scope: 'read'; repeatable: true; long: true; level: 6; http: 'POST /v1/databases/changes' }
+    traits: { scope: 'read'; repeatable: true; long: true; http: 'POST /v1/databases/changes' }
     input: AcrossRange
     /** @irregular */
     output: AcrossPage

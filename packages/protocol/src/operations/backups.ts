@@ -44,7 +44,7 @@ export interface BackupOperations {
 
   /** Shows which state of the database a restore would produce, without changing anything. */
   previewRestore: {
-    traits: { scope: 'admin'; repeatable: true; level: 4; http: 'GET /v1/backups/{database}/preview' }
+    traits: { scope: 'admin'; repeatable: true; http: 'GET /v1/backups/{database}/preview' }
     input: OnDatabase & Pick<Moment, 'atMs'> & { network?: EarlierNetwork }
     output: RestorePreview
   }
@@ -76,7 +76,7 @@ export interface BackupOperations {
 
   /** Reserves or releases database names on all nodes. A reservation stops clients from recreating a lost database before it is restored. */
   reservations: {
-    traits: { scope: 'operator'; repeatable: true; changes: true; level: 4 }
+    traits: { scope: 'operator'; repeatable: true; changes: true }
     input: ReservationsChange
     output: Reservations
   }
@@ -94,7 +94,6 @@ export interface BackupListRequest extends ListRequest {
   /**
    * If true, lists only existing databases. If false, lists only deleted databases.
    * @default both
-   * @level 3
    * @guess deleted
    */
   readonly exists?: boolean
@@ -139,8 +138,8 @@ export interface RestoredNetwork {
   readonly taken_at: string
   /** How many API keys were restored from the lost network. The count includes revoked keys, which stay revoked. */
   readonly keys: number
-  /** Whether the names of the lost databases are now reserved on all nodes. Reserving names needs a network at level 4 or higher. */
-  readonly reserved?: boolean
+  /** Whether the names of the lost databases are now reserved on all nodes. */
+  readonly reserved: boolean
   /** The databases of the lost network. `restoreNetwork` only lists them. Each must be restored separately. */
   readonly databases: readonly {
     /** The full name: `myapp_users`. */

@@ -33,7 +33,6 @@ export interface DatabaseOperations {
       repeatable: true
       changes: true
       long: true
-      level: 4
       http: 'POST /v1/database/create'
     }
     input: OnDatabase &
@@ -88,7 +87,7 @@ export interface DatabaseOperations {
 
   /** Shows the settings of a database. It does not wake the database. */
   settings: {
-    traits: { scope: 'read'; repeatable: true; level: 3; http: 'GET /v1/database/settings' }
+    traits: { scope: 'read'; repeatable: true; http: 'GET /v1/database/settings' }
     input: OnDatabase
     output: SettingsResult
   }
@@ -99,7 +98,6 @@ export interface DatabaseOperations {
       scope: 'admin'
       repeatable: true
       changes: true
-      level: 3
       audit: 'changeSettings'
       http: 'POST /v1/database/settings'
     }
@@ -119,7 +117,7 @@ export interface DatabaseOperations {
 
   /** Starts moving one replica to another node. */
   moveReplica: {
-    traits: { scope: 'operator'; level: 3; audit: 'moveReplica'; http: 'POST /v1/database/move' }
+    traits: { scope: 'operator'; audit: 'moveReplica'; http: 'POST /v1/database/move' }
     input: OnDatabase & MoveRequest
     output: MoveStatus
   }
@@ -149,9 +147,9 @@ export interface DatabaseOperations {
    * also deletes quarantined replicas, and removes the database's name from API keys.
    */
   erase: {
-    traits: { scope: 'admin'; level: 4; audit: 'eraseDatabase'; http: 'POST /v1/transfers/erase' }
+    traits: { scope: 'admin'; audit: 'eraseDatabase'; http: 'POST /v1/transfers/erase' }
     input: JobInput & {
-      /** Also erases its branches and restored copies, and theirs. @level 5 @guess copies */
+      /** Also erases its branches and restored copies, and theirs. @guess copies */
       withCopies?: Flag
     }
     output: TransferStatus
@@ -159,7 +157,7 @@ export interface DatabaseOperations {
 
   /** Lists the copies that an erasure with copies would take or leave. */
   previewErasure: {
-    traits: { scope: 'admin'; repeatable: true; level: 6; http: 'GET /v1/database/copies' }
+    traits: { scope: 'admin'; repeatable: true; http: 'GET /v1/database/copies' }
     input: OnDatabase
     output: ErasurePreview
   }

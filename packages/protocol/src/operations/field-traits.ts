@@ -1,6 +1,5 @@
 import { FIELDS } from '../../generated/operations.js'
-import { FIRST_LEVEL } from '../levels.js'
-import { beginsWithDigit } from '../names.js'
+import { OLDEST_LEVEL } from '../levels.js'
 import type { Operation, OperationName } from './declaration.js'
 import { OPERATIONS } from './traits.js'
 
@@ -47,27 +46,15 @@ export const OPERATION_FIELDS: Readonly<Record<OperationName, FieldTable>> = FIE
 
 /** The level that a node must know to understand an operation. */
 export const levelFor = (operation: Operation): number =>
-  Math.max(
-    OPERATIONS[operation.op].level ?? FIRST_LEVEL,
-    levelOfFields(OPERATION_FIELDS[operation.op], operation),
-    hasNameWithDigit(operation) ? DIGIT_NAMES_LEVEL : FIRST_LEVEL,
-  )
-
-const DIGIT_NAMES_LEVEL = 3
+  Math.max(OPERATIONS[operation.op].level ?? OLDEST_LEVEL, levelOfFields(OPERATION_FIELDS[operation.op], operation))
 
 const levelOfFields = (table: FieldTable, input: Readonly<Record<string, unknown>>): number => {
-  let highest = FIRST_LEVEL
+  let highest = OLDEST_LEVEL
   for (const name in input) {
     const traits = table[name]
     if (traits === undefined || input[name] === undefined) continue
-    const { level = FIRST_LEVEL, fields } = traits
+    const { level = OLDEST_LEVEL, fields } = traits
     highest = Math.max(highest, level, fields ? levelOfFields(fields, Object(input[name])) : level)
   }
   return highest
 }
-
-/** Whether an operation names a database that {@link beginsWithDigit}. */
-export const hasNameWithDigit = (operation: Operation): boolean =>
-  ('database' in operation && beginsWithDigit(operation.database)) ||
-  ('as' in operation && beginsWithDigit(operation.as)) ||
-  (operation.op === 'createKey' && operation.databases?.some(beginsWithDigit) === true)

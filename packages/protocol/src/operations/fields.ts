@@ -39,12 +39,12 @@ export type Real = number
 /** @default false @form ifTrue */
 export type Flag = boolean
 
-/** Only look: the read creates no database, wakes none, keeps none awake, and does not count as usage. @level 3 */
+/** Only look: the read creates no database, wakes none, keeps none awake, and does not count as usage. */
 export type Peek = Flag
 
 /**
  * Whether the new database is woken at once. With `false`, it sleeps until its first write, and can be read meanwhile. That is much cheaper.
- * @default true @form ifFalse @level 5
+ * @default true @form ifFalse
  */
 export type Wake = boolean
 

@@ -19,7 +19,7 @@ export interface FileOperations {
       format: ExportFormat
       /** The table to write as CSV. */
       table?: TableName
-      /** CSV for a spreadsheet: a text such as `=1+1` or `007` gets an apostrophe before it, and stays a text. @level 3 */
+      /** CSV for a spreadsheet: a text such as `=1+1` or `007` gets an apostrophe before it, and stays a text. */
       spreadsheet?: Flag
     }
     output: TransferStatus
@@ -58,7 +58,7 @@ export interface FileOperations {
 
   /** One request of an embedded replica, which a gateway passes on. */
   sync: {
-    traits: { scope: 'read'; repeatable: true; long: true; level: 5 }
+    traits: { scope: 'read'; repeatable: true; long: true }
     input: OnDatabase & {
       /** `info` asks for the newest generation, `export` for the file at the beginning of one, and `frames` for its changes. */
       step: 'info' | 'export' | 'frames'
@@ -94,20 +94,20 @@ export type ImportFormat = 'sql' | 'csv'
 
 /** How a text file is read. The import guesses what is absent, and reports each guess in `notes`. */
 export interface ImportSettings {
-  /** @default found from the content @level 3 */
+  /** @default found from the content */
   readonly format?: ImportFormat | undefined
   /**
    * Such as `utf-8`, `utf-16le`, `windows-1252` or `shift_jis`.
-   * @default a byte order mark, else UTF-8, else windows-1252 @maxLength 64 @level 3 @guess charset
+   * @default a byte order mark, else UTF-8, else windows-1252 @maxLength 64 @guess charset
    */
   readonly encoding?: string | undefined
-  /** CSV: the name of the table. @default the name of the database @minLength 1 @level 3 */
+  /** CSV: the name of the table. @default the name of the database @minLength 1 */
   readonly table?: TableName | undefined
-  /** CSV: one character, or `tab`. @default a comma, semicolon, tab or `|`, whichever fits @maxLength 64 @level 3 @guess delimiter */
+  /** CSV: one character, or `tab`. @default a comma, semicolon, tab or `|`, whichever fits @maxLength 64 @guess delimiter */
   readonly separator?: string | undefined
-  /** CSV: how many lines stand above the header. @default the titles that are found @level 3 */
+  /** CSV: how many lines stand above the header. @default the titles that are found */
   readonly skip?: Count | undefined
-  /** CSV: the character before the fraction of a number. @default found for each column @level 3 */
+  /** CSV: the character before the fraction of a number. @default found for each column */
   readonly decimal?: '.' | ',' | undefined
 }
 

@@ -19,7 +19,7 @@ import type { TransferStatus } from './results/transfer.js'
 export interface HistoryOperations {
   /** Lists the writes of an existing or deleted database, newest first. The response contains one page. */
   history: {
-    traits: { scope: 'admin'; repeatable: true; level: 3; http: 'GET /v1/history/{database}' }
+    traits: { scope: 'admin'; repeatable: true; http: 'GET /v1/history/{database}' }
     input: OnDatabase & HistoryRequest
     output: HistoryPage
   }
@@ -30,7 +30,6 @@ export interface HistoryOperations {
       scope: 'admin'
       repeatable: true
       changes: true
-      level: 3
       audit: 'purgeHistory'
       http: 'DELETE /v1/history/{database}'
     }
@@ -50,7 +49,7 @@ export interface HistoryOperations {
 
   /** Between nodes: stores the last writes of a database now. */
   shipHistory: {
-    traits: { scope: 'admin'; repeatable: true; level: 3 }
+    traits: { scope: 'admin'; repeatable: true }
     input: OnDatabase & {
       /** Chooses a replica in the node's quarantine. @minimum 1 @maximum Number.MAX_SAFE_INTEGER */
       generation?: number
@@ -61,14 +60,14 @@ export interface HistoryOperations {
 
   /** Starts a job that copies a database's current or past state into a new database. */
   branch: {
-    traits: { scope: 'read'; level: 3; http: 'POST /v1/transfers/branch' }
+    traits: { scope: 'read'; http: 'POST /v1/transfers/branch' }
     input: JobInput &
       Moment & {
         /** The name of the branch. */
         as: DatabaseName
         /** When the nodes delete the branch. */
         expiresAtMs?: ExpiryMs
-        /** Its labels from its first moment, beside `branch_of`. They take the scope `admin`. @level 4 */
+        /** Its labels from its first moment, beside `branch_of`. They take the scope `admin`. */
         labels?: FirstLabels
         wake?: Wake
       }
@@ -77,7 +76,7 @@ export interface HistoryOperations {
 
   /** Starts a job that overwrites one database (field `as`) with a copy of another (field `database`). */
   promote: {
-    traits: { scope: 'admin'; level: 4; http: 'POST /v1/transfers/promote' }
+    traits: { scope: 'admin'; http: 'POST /v1/transfers/promote' }
     input: JobInput & {
       /** The database that is replaced. */
       as: DatabaseName
@@ -111,7 +110,7 @@ export interface Moment {
    * @http at @guess time timestamp date moment when until before
    */
   readonly atMs?: TimeMs
-  /** In place of a time: the state just before the write at this position, such as `1.0.5812`. @level 3 @form before @guess position */
+  /** In place of a time: the state just before the write at this position, such as `1.0.5812`. @form before @guess position */
   readonly before?: Position
 }
 
@@ -126,7 +125,7 @@ export interface HistoryRequest {
    * @guess search
    */
   readonly match?: ShortText
-  /** Only writes that are known to have changed at least this many rows. @level 4 */
+  /** Only writes that are known to have changed at least this many rows. */
   readonly minRows?: Count
   /** Whether literals and arguments are shown. */
   readonly values?: Flag

@@ -9,7 +9,7 @@ export interface JobOperations {
    * Finished jobs are listed for one day. With `state=running`, the scope `write` gets the jobs that copy a database, with empty ids.
    */
   jobs: {
-    traits: { scope: 'read'; repeatable: true; level: 4; http: 'GET /v1/jobs' }
+    traits: { scope: 'read'; repeatable: true; http: 'GET /v1/jobs' }
     input: JobFilter & {
       /** For operators, who otherwise get the jobs of all apps. @unlisted */
       app?: AppName
@@ -34,11 +34,11 @@ export interface JobOperations {
 
 /** The input of every operation that begins a job. */
 export interface JobInput extends OnDatabase {
-  /** The same id gives the same job, so the request can be retried. @default the node chooses one @level 4 @option none */
+  /** The same id gives the same job, so the request can be retried. @default the node chooses one @option none */
   readonly job?: RandomId
   /**
    * An earlier request with this id may have begun the job. While a node is silent, a failure is then `OUTCOME_UNKNOWN`.
-   * @level 4 @option none
+   * @option none
    */
   readonly repeated?: boolean
   /** Set by a node that forwards the request: the `digest` of its job. @unlisted */

@@ -4,7 +4,7 @@ import type { AppName, DatabaseName, ExpiryMs, NoInput, OfApp, OnDatabase, Times
 export interface KeyOperations {
   /** Shows what the credential of this request may do. */
   whoami: {
-    traits: { scope: 'read'; repeatable: true; level: 3; narrow: true; http: 'GET /v1/whoami' }
+    traits: { scope: 'read'; repeatable: true; narrow: true; http: 'GET /v1/whoami' }
     input: NoInput
     output: WhoamiResult
   }
@@ -16,7 +16,7 @@ export interface KeyOperations {
       hash: KeyHash
       /** What the key may do. The SDK's default is `write`. @option scope @guess readOnly */
       scope: Scope
-      /** A human-readable label for the key. @level 4 */
+      /** A human-readable label for the key. */
       name?: KeyName
       /** Limits the key to this database, which must exist. Deleting the database revokes the key. @default all databases of the app */
       endsWith?: KeyDatabase
@@ -42,7 +42,7 @@ export interface KeyOperations {
 
   /** Creates a short-lived token for one database. The token stops working if the database is deleted or the caller's key becomes invalid. */
   createToken: {
-    traits: { scope: 'read'; repeatable: true; level: 4; http: 'POST /v1/tokens' }
+    traits: { scope: 'read'; repeatable: true; http: 'POST /v1/tokens' }
     input: OnDatabase & {
       /** What the token may do. @default 'read' */
       scope?: 'read' | 'write'
@@ -57,12 +57,12 @@ export interface KeyOperations {
       lifeMs?: number
       /**
        * Makes a narrow token, as a browser needs it. It only reads and writes rows: no DDL, export, jobs, status or settings.
-       * @default false @level 5 @form ifTrue @guess narrow
+       * @default false @form ifTrue @guess narrow
        */
       rowsOnly?: boolean
       /**
        * The only tables and views that the token's statements may name. It makes the token narrow.
-       * @default all @level 5 @minItems 1 @maxItems LIMITS.tablesPerToken @guess table
+       * @default all @minItems 1 @maxItems LIMITS.tablesPerToken @guess table
        */
       tables?: TokenTable[]
     }
@@ -102,7 +102,6 @@ export type KeyName = string
 /**
  * The name of a database that an API key may access.
  * @http database
- * @level 4
  * @guess for db databaseName
  */
 type KeyDatabase = DatabaseName

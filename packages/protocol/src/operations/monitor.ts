@@ -17,9 +17,9 @@ import type {
 export interface MonitorOperations {
   /** Shows a database's usage counters and most expensive statements. */
   usage: {
-    traits: { scope: 'read'; repeatable: true; level: 3; http: 'GET /v1/database/usage' }
+    traits: { scope: 'read'; repeatable: true; http: 'GET /v1/database/usage' }
     input: OnDatabase & {
-      /** Which statements are the top ones. @default 'own' @level 4 @form ifSet */
+      /** Which statements are the top ones. @default 'own' @form ifSet */
       sort?: StatementSort
     }
     output: UsageResult
@@ -27,14 +27,14 @@ export interface MonitorOperations {
 
   /** Lists this app's databases, and shows their health, size and usage. The response contains one page. */
   databases: {
-    traits: { scope: 'read'; repeatable: true; level: 3; http: 'GET /v1/databases' }
+    traits: { scope: 'read'; repeatable: true; http: 'GET /v1/databases' }
     input: DatabasePageRequest
     output: DatabasePage
   }
 
   /** Shows this app's activity in the last hour or day: requests, errors, latency and database wake-ups. */
   activity: {
-    traits: { scope: 'read'; repeatable: true; level: 3; http: 'GET /v1/activity' }
+    traits: { scope: 'read'; repeatable: true; http: 'GET /v1/activity' }
     input: {
       /** @default 'hour' */
       period: ActivityPeriod
@@ -44,28 +44,28 @@ export interface MonitorOperations {
 
   /** Summarizes the health and recent events of this app's databases. */
   overview: {
-    traits: { scope: 'read'; repeatable: true; level: 3; http: 'GET /v1/overview' }
+    traits: { scope: 'read'; repeatable: true; http: 'GET /v1/overview' }
     input: OfApp
     output: OverviewResult
   }
 
   /** Shows where the replicas of this app's databases are. */
   replicaMap: {
-    traits: { scope: 'read'; repeatable: true; level: 3; http: 'GET /v1/network/map' }
+    traits: { scope: 'read'; repeatable: true; http: 'GET /v1/network/map' }
     input: OfApp & ListRequest
     output: ReplicaMap
   }
 
   /** Shows how much more fits into the network, and what a planned load needs. */
   capacity: {
-    traits: { scope: 'operator'; repeatable: true; level: 3 }
+    traits: { scope: 'operator'; repeatable: true }
     input: { wish?: CapacityWish }
     output: CapacityResult
   }
 
   /** Verifies replicas now, and repairs damage. Joins the same scrub if it is running. */
   scrub: {
-    traits: { scope: 'operator'; repeatable: true; level: 6; audit: 'scrub'; http: 'POST /v1/scrub' }
+    traits: { scope: 'operator'; repeatable: true; audit: 'scrub'; http: 'POST /v1/scrub' }
     input: {
       /** The full name of one database: `myapp_users`. @default all databases @guess database */
       name?: ShortText
@@ -75,14 +75,14 @@ export interface MonitorOperations {
 
   /** Shows the scrubs, damage and repairs. */
   scrubStatus: {
-    traits: { scope: 'operator'; repeatable: true; level: 6; http: 'GET /v1/scrub' }
+    traits: { scope: 'operator'; repeatable: true; http: 'GET /v1/scrub' }
     input: NoInput
     output: ScrubStatus
   }
 
   /** Ends all requested scrubs. */
   cancelScrub: {
-    traits: { scope: 'operator'; repeatable: true; level: 6; audit: 'cancelScrub'; http: 'DELETE /v1/scrub' }
+    traits: { scope: 'operator'; repeatable: true; audit: 'cancelScrub'; http: 'DELETE /v1/scrub' }
     input: NoInput
     output: ScrubStatus
   }

@@ -18,7 +18,7 @@ export interface NetworkOperations {
     traits: { scope: 'operator'; repeatable: true }
     input: OfApp &
       ListRequest & {
-        /** Full names. They replace all other filters. @maxItems LIMITS.databasesPerPage @level 3 */
+        /** Full names. They replace all other filters. @maxItems LIMITS.databasesPerPage */
         names?: ShortText[]
       }
     output: InventoryResult
@@ -26,7 +26,7 @@ export interface NetworkOperations {
 
   /** Lets one machine join through this node. */
   invite: {
-    traits: { scope: 'operator'; level: 4; audit: 'invite' }
+    traits: { scope: 'operator'; audit: 'invite' }
     input: { role: JoinRole; hash: KeyHash }
     output: InviteResult
   }

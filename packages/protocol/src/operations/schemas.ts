@@ -9,7 +9,7 @@ export interface SchemaOperations {
     traits: { scope: 'read'; leader: true; creates: true; repeatable: true; http: 'POST /v1/database/schema' }
     input: OnDatabase & {
       peek?: Peek
-      /** Between nodes: the result has the data version, and no tables. @level 5 @unlisted @form unsent */
+      /** Between nodes: the result has the data version, and no tables. @unlisted @form unsent */
       onlyVersion?: Flag
     }
     output: {
@@ -21,7 +21,7 @@ export interface SchemaOperations {
 
   /** Shows how the schemas of two databases differ, without waking either database. */
   diff: {
-    traits: { scope: 'read'; repeatable: true; level: 4; http: 'GET /v1/database/diff' }
+    traits: { scope: 'read'; repeatable: true; http: 'GET /v1/database/diff' }
     input: OnDatabase & {
       /** The database to compare with, such as the source of a copy. */
       from: DatabaseName
@@ -31,7 +31,7 @@ export interface SchemaOperations {
 
   /** Shows which databases differ from their template in schema or in applied schema migrations. It wakes none. */
   behind: {
-    traits: { scope: 'read'; repeatable: true; level: 5; http: 'GET /v1/databases/behind' }
+    traits: { scope: 'read'; repeatable: true; http: 'GET /v1/databases/behind' }
     input: ListFilters & {
       /** The database to compare all with. @default for each database, the template of its sign-up @guess from */
       template?: DatabaseName

@@ -31,7 +31,7 @@ export interface SqlOperations {
       consistency?: Consistency
       /** The rows may come as `JsonRows`, for a caller that passes them on as JSON. @unlisted @form unsent */
       json?: JsonForm
-      /** Between nodes: a position, or an empty text. The rows then come with their position. @level 6 @unlisted @form unsent @option none */
+      /** Between nodes: a position, or an empty text. The rows then come with their position. @unlisted @form unsent @option none */
       since?: ShortText
       peek?: Peek
     }
@@ -97,7 +97,7 @@ export interface SqlOperations {
    * database.
    */
   outcome: {
-    traits: { scope: 'read'; repeatable: true; level: 5; narrow: true; http: 'POST /v1/database/outcome' }
+    traits: { scope: 'read'; repeatable: true; narrow: true; http: 'POST /v1/database/outcome' }
     input: OnDatabase & {
       /** Any name that the transaction has had. */
       transaction: TransactionName
@@ -107,7 +107,7 @@ export interface SqlOperations {
 
   /** Streams a query's result whenever the result changes. */
   watch: {
-    traits: { scope: 'read'; repeatable: true; level: 4; narrow: true; http: 'POST /v1/database/watch' }
+    traits: { scope: 'read'; repeatable: true; narrow: true; http: 'POST /v1/database/watch' }
     input: OnDatabase & {
       statement: SentStatement
       /** How fresh each result is. `none` counts as `weak`. @default 'weak' @form ifSet */
@@ -141,7 +141,7 @@ type TransactionName = string
 
 /**
  * Requests with this key are applied once within a day, so they can be repeated after any error.
- * @minLength 1 @maxLength LIMITS.idempotencyKeyChars @level 4 @form key
+ * @minLength 1 @maxLength LIMITS.idempotencyKeyChars @form key
  */
 type IdempotencyKey = string
 

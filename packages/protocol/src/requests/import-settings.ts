@@ -2,7 +2,7 @@ import type { ImportSettings, SentImportSettings } from '../operations/files.js'
 
 const IMPORT_SETTINGS = ['format', 'encoding', 'table', 'separator', 'skip', 'decimal'] as const
 
-/** The settings that are given. A node of an earlier release refuses the field of any other one, even without a value. */
+/** The settings that are given. */
 export const importSettingsOf = (given: ImportSettings): SentImportSettings =>
   Object.fromEntries(IMPORT_SETTINGS.flatMap((name) => (given[name] === undefined ? [] : [[name, given[name]]])))
 

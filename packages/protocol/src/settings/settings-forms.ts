@@ -1,6 +1,6 @@
 // The forms that a setting has in a change, in a result and inside a node. They depend only on the kind in its row.
 import { LIMITS } from '../limits.js'
-import type { FIRST_SETTINGS_LEVEL, NamedSetting, SETTINGS, Setting, SettingName } from './settings.js'
+import type { NamedSetting, SETTINGS, Setting, SettingName } from './settings.js'
 import { formatSize } from './units.js'
 
 /** For each kind, the JSON Schemas of a value in a change and in a result, and how to write a value. */
@@ -45,16 +45,15 @@ interface Forms {
 type Rows = typeof SETTINGS
 type FormsOf<N extends SettingName> = Forms[Rows[N]['kind']]
 type NamesWith<Traits> = { [N in SettingName]: Rows[N] extends Traits ? N : never }[SettingName]
-type FirstNames = NamesWith<{ level: typeof FIRST_SETTINGS_LEVEL }>
 type Shown = { [N in keyof Rows]: FormsOf<N>['shown'] }
 
-/** The settings of one database, as the API shows them. A node omits the settings that its release does not have. */
-export interface Settings extends Pick<Shown, FirstNames>, Partial<Omit<Shown, FirstNames>> {}
+/** The settings of one database, as the API shows them. */
+export interface Settings extends Shown {}
 
 /** A change of {@link Settings}. What is absent stays, and null unsets. */
 export type SettingsChange = { [N in keyof Rows]?: FormsOf<N>['given'] | null }
 
-type NeverAbsent = FirstNames & NamesWith<{ kind: 'switch' | 'labels' }>
+type NeverAbsent = Exclude<NamesWith<{ kind: 'switch' | 'labels' }>, 'integer_arguments'>
 
 /** The settings of one database inside a node, in milliseconds and bytes. An absent setting has its default. */
 export type DatabaseSettings = { readonly [N in NeverAbsent as Rows[N]['property']]: Shown[N] } & {

@@ -1,5 +1,5 @@
 import { type TOptional, type TProperties, type TUnsafe, Type } from '@sinclair/typebox'
-import { FIRST_SETTINGS_LEVEL, SETTING_ROWS, type Setting, type SettingName } from './settings.js'
+import { SETTING_ROWS, type Setting, type SettingName } from './settings.js'
 import { effectOf, SETTING_KINDS, type SettingsChange } from './settings-forms.js'
 
 const describe = (row: Setting): string => (row.default ? `${effectOf(row)}; null: ${row.default}` : effectOf(row))
@@ -14,8 +14,5 @@ export const SETTINGS_CHANGE_FIELDS = Object.fromEntries(
 
 /** The settings of a database in a response. */
 export const SETTINGS_FIELDS: TProperties = Object.fromEntries(
-  SETTING_ROWS.map((row) => {
-    const schema = Type.Unsafe({ ...SETTING_KINDS[row.kind].shown, description: describe(row) })
-    return [row.name, row.level > FIRST_SETTINGS_LEVEL ? Type.Optional(schema) : schema]
-  }),
+  SETTING_ROWS.map((row) => [row.name, Type.Unsafe({ ...SETTING_KINDS[row.kind].shown, description: describe(row) })]),
 )

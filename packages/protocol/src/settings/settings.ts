@@ -7,7 +7,6 @@ export const SETTINGS = {
   hibernation_timeout: {
     kind: 'duration',
     default: 'database.hibernation_timeout of the nodes',
-    level: 3,
     inheritedBy: ['restore'],
     property: 'hibernationTimeoutMs',
     title: 'Sleeps after',
@@ -18,7 +17,6 @@ export const SETTINGS = {
   max_size: {
     kind: 'size',
     default: 'database.max_size of the nodes',
-    level: 3,
     // Without the limit of its source, a copy would be a way around that limit.
     inheritedBy: ['restore', 'branch', 'sign-up'],
     property: 'maxSizeBytes',
@@ -29,7 +27,6 @@ export const SETTINGS = {
   /** Writes, imports and restores fail with `DATABASE_READ_ONLY`. */
   read_only: {
     kind: 'switch',
-    level: 3,
     inheritedBy: ['restore'],
     property: 'readOnly',
     title: 'Read-only',
@@ -38,7 +35,6 @@ export const SETTINGS = {
   /** A deletion or replacement fails with `DATABASE_PROTECTED`. */
   protected: {
     kind: 'switch',
-    level: 3,
     inheritedBy: ['restore'],
     property: 'protected',
     title: 'Protected',
@@ -47,7 +43,6 @@ export const SETTINGS = {
   /** A libSQL client's 42 is bound as an INTEGER, and not as 42.0. */
   integer_arguments: {
     kind: 'switch',
-    level: 4,
     // The setting says how the rows were written, so it goes wherever they go.
     inheritedBy: ['restore', 'branch', 'sign-up', 'replacement'],
     property: 'integerArguments',
@@ -58,7 +53,6 @@ export const SETTINGS = {
   expires_at: {
     kind: 'time',
     default: 'never',
-    level: 3,
     // A user restores a single database in order to keep it. A whole network comes back as it was.
     inheritedBy: ['network restore'],
     property: 'expiresAtMs',
@@ -68,7 +62,6 @@ export const SETTINGS = {
   /** In a change, labels that are not named stay. Null removes one, or all. */
   labels: {
     kind: 'labels',
-    level: 3,
     inheritedBy: ['restore'],
     property: 'labels',
     title: 'Labels',
@@ -78,8 +71,8 @@ export const SETTINGS = {
 
 /** A row of {@link SETTINGS}. */
 export type Setting = SettingSchema & {
-  /** The level that the network needs before a database can have the setting. */
-  readonly level: number
+  /** The level that the network needs before a database can have the setting. Absent: all nodes know it. */
+  readonly level?: number
   /** The new databases that take the value from their source. A database that is replaced keeps its own value. */
   readonly inheritedBy: readonly Heir[]
   /** The name in `DatabaseSettings`, with the unit. */
@@ -107,10 +100,5 @@ export type NamedSetting = Setting & { readonly name: SettingName }
 /** All rows, in the order in which they are shown. */
 export const SETTING_ROWS = Object.entries(SETTINGS).map(([name, row]) => ({ name, ...row })) as readonly NamedSetting[]
 
-/** The names of all settings, oldest first. */
-export const SETTING_NAMES: readonly SettingName[] = [...SETTING_ROWS]
-  .sort((a, b) => a.level - b.level)
-  .map(({ name }) => name)
-
-/** The level of the first settings. Later settings are optional in results, because older nodes do not report them. */
-export const FIRST_SETTINGS_LEVEL = 3
+/** The names of all settings. */
+export const SETTING_NAMES: readonly SettingName[] = SETTING_ROWS.map(({ name }) => name)

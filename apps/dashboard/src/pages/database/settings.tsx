@@ -1,12 +1,5 @@
 import type { Settings, SettingsChange } from '@dbcluster/client'
-import {
-  effectOf,
-  FIRST_SETTINGS_LEVEL,
-  type NamedSetting,
-  SETTING_KINDS,
-  SETTING_ROWS,
-  writtenSetting,
-} from '@dbcluster/protocol/client'
+import { effectOf, type NamedSetting, SETTING_KINDS, SETTING_ROWS, writtenSetting } from '@dbcluster/protocol/client'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { formatTime, UNKNOWN } from '../../format.js'
@@ -44,9 +37,9 @@ export const SettingsCard = ({
 }: SettingsProps & { readonly limitBytes: number | null }): JSX.Element => {
   const [isEditing, setEditing] = useState(false)
   const defaults = useDefaultSettings()
-  // The size limit comes first, with the value that applies. A later setting takes room only while it is set.
+  // The size limit comes first, with the value that applies. The rare `integer_arguments` takes room only while it is set.
   const others = [...TEXTS, ...SWITCHES].filter(
-    ({ name, level }) => name !== 'max_size' && (level === FIRST_SETTINGS_LEVEL || settings[name]),
+    ({ name }) => name !== 'max_size' && (name !== 'integer_arguments' || settings[name]),
   )
   const labels = Object.entries(settings.labels)
   const edit = useSession().isAdmin && (

@@ -19,7 +19,7 @@ export interface BackupInfo {
   readonly stored_bytes: number
   /** Rises when the database is deleted or replaced. */
   readonly generation: number
-  /** Absent: a node of version 0.1.0 made the copy. */
+  /** Absent: the backup names none. */
   readonly position?: CopyPosition
   /** It is exactly the state at its position, so the history can be replayed on it. */
   readonly image?: true

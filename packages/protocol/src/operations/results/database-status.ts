@@ -67,10 +67,9 @@ export interface DatabaseStatusResult extends DatabaseOverview {
   readonly rqlite_version: string
   /** Present while the balancer or an operator moves one of its replicas. */
   readonly moving?: MoveStatus
-  /** Absent: the node runs a release before 0.3.0. */
-  readonly settings?: Settings
+  readonly settings: Settings
   /** The `max_size` that applies, its own or that of the nodes. Null: it has no limit. */
-  readonly size_limit_bytes?: number | null
+  readonly size_limit_bytes: number | null
 }
 
 /** Databases of all apps, or of one, sorted by name. */

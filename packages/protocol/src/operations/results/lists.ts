@@ -26,13 +26,12 @@ export interface ListFilters {
   readonly match?: Patterns
   /** Names or patterns, of which none may match. */
   readonly exclude?: Patterns
-  /** Whether the patterns of `match` select restored copies too. @default false @level 4 */
+  /** Whether the patterns of `match` select restored copies too. @default false */
   readonly copies?: boolean
   /** A part of the name. */
   readonly search?: Filter
-  /** Labels that the database has, with these values. `branch_of` and `restored_from` leave out the copies of an earlier database of that name. @maxProperties LIMITS.labels @level 3 @http label @option labels @form labels */
+  /** Labels that the database has, with these values. `branch_of` and `restored_from` leave out the copies of an earlier database of that name. @maxProperties LIMITS.labels @http label @option labels @form labels */
   readonly labels?: Readonly<Record<string, ShortText>>
-  /** @level 3 */
   readonly status?: (typeof LISTED_STATUSES)[number]
 }
 
@@ -44,13 +43,12 @@ export interface ListRequest extends ListFilters {
   readonly cursor?: Filter
 }
 
-/** @level 3 */
 type Filter = ShortText
 
-/** @maxItems LIMITS.listPatterns @level 4 */
+/** @maxItems LIMITS.listPatterns */
 type Patterns = readonly ShortText[]
 
-/** The most databases on the page. @minimum 1 @maximum LIMITS.databasesPerPage @level 3 */
+/** The most databases on the page. @minimum 1 @maximum LIMITS.databasesPerPage */
 export type PageSize = number
 
 /** The part of an answer that leads to the next page. */

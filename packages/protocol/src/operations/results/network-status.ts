@@ -3,20 +3,20 @@ import type { NodePlacement, RepairProgress } from './placement-status.js'
 
 export interface NodeStatus extends NodePlacement {
   readonly peer_id: string
-  /** `node.name` of its configuration, by default its host name. Empty for a node of an older version. */
+  /** `node.name` of its configuration, by default its host name. */
   readonly name: string
-  /** Host name or IP address by which the other nodes reach it. Empty for a node of an older version. */
+  /** Host name or IP address by which the other nodes reach it. */
   readonly address: string
   readonly health: 'healthy' | 'suspect' | 'unhealthy'
   /** RFC 3339 by the asked node's clock; null when it has not been seen since that node's start. */
   readonly last_seen: Timestamp | null
   readonly databases: number
   readonly max_databases: number
-  /** Replicas that are awake there. Absent, like `max_awake`, until all nodes are upgraded. */
+  /** Replicas that are awake there. Absent, like `max_awake`, until the node has reported them. */
   readonly awake?: number
   readonly max_awake?: number
   readonly rqlite_version: string
-  /** Its release of dbcluster. Absent: the node that was asked runs 0.1.0, or has no record of this one yet. */
+  /** Its release of dbcluster. Absent: the node that was asked has no record of this one yet. */
   readonly version?: string
   /** The newest level that this release knows. */
   readonly level?: number
@@ -24,7 +24,7 @@ export interface NodeStatus extends NodePlacement {
   readonly draining?: true
   /** Told to operators of a node that is being emptied: databases with a replica there, by full name, the first 100. @unlisted */
   readonly leaving?: readonly string[]
-  /** For operators, of a drained node without replicas. Absent also if it does not answer, or a release before 0.5.0 is on the way. @unlisted */
+  /** For operators, of a drained node without replicas. Absent also if it does not answer. @unlisted */
   readonly quarantine?: {
     /** Directories that it deletes once their databases have all replicas. */
     readonly waiting: number
@@ -36,11 +36,11 @@ export interface NodeStatus extends NodePlacement {
 /** The network as one node sees it. */
 export interface NetworkStatus {
   readonly nodes: readonly NodeStatus[]
-  /** The level in use (docs/upgrading.md). Absent: the node that was asked runs 0.1.0. */
-  readonly level?: number
+  /** The level in use (docs/upgrading.md). */
+  readonly level: number
   /** The sum over the nodes that answer. Absent: nothing is to repair. */
   readonly repairs?: RepairProgress
-  /** What applies on the asked node to a database without its own setting. Absent: that node runs a release before 0.6.0. */
+  /** What applies on the asked node to a database without its own setting. Absent: see `waiting`. */
   readonly default_settings?: {
     /** A duration such as `1m`. With `0`, databases stay awake. */
     readonly hibernation_timeout: string

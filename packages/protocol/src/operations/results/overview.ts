@@ -68,7 +68,7 @@ export interface OverviewResult {
     /** How many databases have failed their last test. `problems` names them. */
     readonly failing: number
   }
-  /** Only for operators, and once all nodes run release 0.6.0 or later. */
+  /** Only for operators. */
   readonly scrub?: ScrubStatus
   /** The newest first, at most 50. */
   readonly events: readonly NetworkEvent[]

@@ -19,7 +19,7 @@ export interface MoveStatus {
   readonly to: string
 }
 
-/** What the status of a node says about the placement of replicas. Nodes report it from level 3 on. */
+/** What the status of a node says about the placement of replicas. */
 export interface NodePlacement {
   /** `node.zone` of its configuration. */
   readonly zone?: string

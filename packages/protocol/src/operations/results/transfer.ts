@@ -22,7 +22,7 @@ export interface ImportReport {
 
 /** The state that a restore or a branch has reached. */
 export interface Reached {
-  /** The database holds all writes up to this one. Absent: version 0.1.0 made the backup. */
+  /** The database holds all writes up to this one. Absent: the backup names none. */
   readonly position?: string
   /** RFC 3339: when the source held this state. */
   readonly time: string
@@ -32,7 +32,7 @@ export interface Reached {
 export interface TransferStatus extends ImportReport {
   /** Names the job and its node, for requests that poll or cancel it. */
   readonly transfer: string
-  /** The id of its job. Absent: the node runs a release before 0.4.0. */
+  /** The id of its job. Absent: the caller may not see it, or the SDK reports its own progress. */
   readonly job?: string
   /** The step that the job is in. The last is `done`, or `ready` for an export. */
   readonly phase: TransferPhase

@@ -26,16 +26,16 @@ export interface StatementUsage {
   readonly errors: number
   /** Rows returned or changed. */
   readonly rows: number
-  /** The time that SQLite has worked on them. Releases before 0.4.0 leave it out. */
-  readonly own_ms?: Real
+  /** The time that SQLite has worked on them. */
+  readonly own_ms: Real
   /** The time inside the nodes: also the waits for a wake, a lock, other nodes and the commit. */
   readonly total_ms: Real
   /** Of that time. */
   readonly p99_ms: Real
   /** Whether SQLite's plan reads a whole table. Null: the plan is not known. */
   readonly full_scan: boolean | null
-  /** The steps of that plan, with two spaces for each level of the tree. Releases before 0.4.0 leave it out. */
-  readonly plan?: readonly string[] | null
+  /** The steps of that plan, with two spaces for each level of the tree. */
+  readonly plan: readonly string[] | null
 }
 
 /** Orders of the top statements, the largest first. `mean` is the own time of one run. */
