@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { createChecker } from '@dbcluster/protocol'
 import { COPY_PIECE_BYTES, CopyPieceSchema } from '@dbcluster/protocol/internal'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
-import { readPiece, receiveFiles } from '../src/host/copies/copy-files.js'
+import { readCopyPiece, receiveFiles } from '../src/host/copies/copy-files.js'
 
 const FILES = {
   a: randomBytes(COPY_PIECE_BYTES),
@@ -28,7 +28,7 @@ afterEach(() => rmSync(directory, { recursive: true }))
 
 test('files arrive whole across pieces, and a hard link stays one file', async () => {
   linkSync(join(source, 'a'), join(source, 'c/link'))
-  await receiveFiles(target, (offset) => readPiece(source, offset))
+  await receiveFiles(target, (offset) => readCopyPiece(source, offset))
   for (const [name, content] of Object.entries(FILES))
     expect(readFileSync(join(target, name)).equals(content)).toBe(true)
   expect(statSync(join(target, 'c/link')).ino).toBe(statSync(join(target, 'a')).ino)
@@ -36,7 +36,7 @@ test('files arrive whole across pieces, and a hard link stays one file', async (
 
 test('a damaged piece fails the copy', async () => {
   const receiving = receiveFiles(target, async (offset) => {
-    const piece = await readPiece(source, offset)
+    const piece = await readCopyPiece(source, offset)
     if (offset > 0) piece.content.fill(0, 0, 16)
     return piece
   })
@@ -46,7 +46,7 @@ test('a damaged piece fails the copy', async () => {
 test('a file that changes between two pieces fails the copy', async () => {
   const receiving = receiveFiles(target, (offset) => {
     if (offset > 0) writeFileSync(join(source, 'b'), 'later')
-    return readPiece(source, offset)
+    return readCopyPiece(source, offset)
   })
   await expect(receiving).rejects.toThrow('have changed')
 })

@@ -7,7 +7,7 @@ export const FILE_PROTOCOL = '/dbcluster/file/1'
 /** The largest seed that a node fetches in one response. A larger one would delay other messages, so it goes over the Raft ports. */
 export const FETCHED_SEED_MAX_BYTES = 1024 * 1024
 
-/** The files of a sleeping replica travel in pieces of this size. */
+/** Files travel over libp2p in pieces of this size. */
 export const COPY_PIECE_BYTES = 1024 * 1024
 
 const closed = { additionalProperties: false } as const

@@ -1,12 +1,6 @@
-import { appendFile, open, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { type FileSeries, fetchFiles, readPiece, totalBytes } from '@dbcluster/base'
 import { createChecker, decodeMessage, encodeMessage } from '@dbcluster/protocol'
-import {
-  COPY_PIECE_BYTES,
-  PAGE_LOG_PROTOCOL,
-  type PageLogOffer,
-  PageLogRequestSchema,
-} from '@dbcluster/protocol/internal'
+import { PAGE_LOG_PROTOCOL, type PageLogOffer, PageLogRequestSchema } from '@dbcluster/protocol/internal'
 import { checkFreeSpace, holdersOf } from '@dbcluster/replica'
 import PQueue from 'p-queue'
 import { advance } from './claims.js'
@@ -24,8 +18,8 @@ const LOGS_AT_ONCE = 4
 export class PageLogHandOver {
   readonly #node: SyncComponents
   readonly #requests = createChecker(PageLogRequestSchema)
-  /** The directories of the logs that other nodes may fetch now, by database. */
-  readonly #offered = new Map<string, string>()
+  /** The files of the logs that other nodes may fetch now, by database. */
+  readonly #offered = new Map<string, FileSeries>()
 
   constructor(node: SyncComponents) {
     this.#node = node
@@ -45,12 +39,10 @@ export class PageLogHandOver {
   async handle(from: string, payload: Uint8Array): Promise<Uint8Array> {
     const request = this.#requests.check(decodeMessage(payload))
     if ('files' in request) return this.#take(from, request).then(() => new Uint8Array())
-    const directory = this.#offered.get(request.database)
-    if (directory === undefined) throw notSource()
-    const file = await open(join(directory, request.file))
-    const reading = file.read(Buffer.allocUnsafe(COPY_PIECE_BYTES), 0, COPY_PIECE_BYTES, request.offset)
-    const { buffer, bytesRead } = await reading.finally(() => file.close())
-    return buffer.subarray(0, bytesRead)
+    const offered = this.#offered.get(request.database)
+    const file = offered?.files.find(({ name }) => name === request.file)
+    if (offered === undefined || file === undefined) throw notSource()
+    return readPiece({ directory: offered.directory, files: [file] }, request.offset)
   }
 
   async #saveAll(task?: (log: PageLog, signal: AbortSignal) => Promise<void>): Promise<void> {
@@ -71,8 +63,9 @@ export class PageLogHandOver {
     const { coordinator, network, pageLogs, logger } = this.#node
     const record = coordinator.database(database)
     const others = record === undefined ? [] : candidatesOf(this.#node, record).filter((one) => one !== network.peerId)
-    const offer = encodeMessage({ database, files: await filesOf(directory) })
-    this.#offered.set(database, directory)
+    const files = await filesOf(directory)
+    const offer = encodeMessage({ database, files })
+    this.#offered.set(database, { directory, files })
     for (const peerId of others) {
       try {
         await network.request(peerId, PAGE_LOG_PROTOCOL, offer, { signal, timeoutMs: LIMIT_MS })
@@ -88,20 +81,16 @@ export class PageLogHandOver {
   async #take(from: string, { database, files }: PageLogOffer): Promise<void> {
     const { coordinator, network, pageLogs } = this.#node
     const record = coordinator.database(database)
-    const totalBytes = files.reduce((sum, { bytes }) => sum + bytes, 0)
+    const bytes = totalBytes(files)
     const isHolder = record !== undefined && holdersOf(record).includes(network.peerId)
-    if (!isHolder || pageLogs.roomFor(database, totalBytes) < totalBytes) throw notSource()
+    if (!isHolder || pageLogs.roomFor(database, bytes) < bytes) throw notSource()
     const fetch = async (directory: string): Promise<void> => {
-      await checkFreeSpace(directory, totalBytes)
-      for (const { name: file, bytes } of files) {
-        await writeFile(join(directory, file), '')
-        // The saved state has the size of each file, so a short piece is noticed there.
-        for (let offset = 0; offset < bytes; offset += COPY_PIECE_BYTES) {
-          const request = encodeMessage({ database, file, offset })
-          const piece = await network.request(from, PAGE_LOG_PROTOCOL, request, { timeoutMs: LIMIT_MS })
-          await appendFile(join(directory, file), piece)
-        }
-      }
+      await checkFreeSpace(directory, bytes)
+      for (const file of files)
+        await fetchFiles({ directory, files: [file] }, (offset) => {
+          const request = encodeMessage({ database, file: file.name, offset })
+          return network.request(from, PAGE_LOG_PROTOCOL, request, { timeoutMs: LIMIT_MS })
+        })
     }
     await pageLogs.receive(database, fetch, (log) => advance(this.#node, log))
   }

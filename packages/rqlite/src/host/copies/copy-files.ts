@@ -1,19 +1,10 @@
-import { createHash } from 'node:crypto'
-import { appendFileSync, closeSync, mkdirSync, openSync, read, readdirSync, statSync } from 'node:fs'
-import { appendFile } from 'node:fs/promises'
+/** Brings rqlited's directory to another node. Each piece has a checksum, and lists all files, so the receiver notices a change of its source. */
+import { hash } from 'node:crypto'
+import { mkdirSync, readdirSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { promisify } from 'node:util'
-import { syncLocalPath } from '@dbcluster/base'
-import { DbClusterError } from '@dbcluster/protocol'
-import { COPY_PIECE_BYTES, type CopyPiece } from '@dbcluster/protocol/internal'
+import { type FileSeries, fetchFiles, readPiece, syncLocalPath, transferFailure } from '@dbcluster/base'
+import type { CopyPiece } from '@dbcluster/protocol/internal'
 import { linkOrCopy } from '../../internals/replica-files.js'
-
-/* Brings rqlited's directory to another node. The contents of its files travel as one series of bytes, in pieces with a checksum each. */
-
-const SMALL_PART_BYTES = 64 * 1024
-
-/** Only the read takes a turn of the thread pool, which costs more than opening the file. */
-const readAt = promisify(read)
 
 type CopiedFile = CopyPiece['files'][number]
 
@@ -31,19 +22,11 @@ export const filesIn = (data: string): CopiedFile[] => {
   return [...files.values()]
 }
 
-export const totalBytes = (files: readonly CopiedFile[]): number => files.reduce((sum, { bytes }) => sum + bytes, 0)
-
-/** Reads the piece that begins at an offset. */
-export const readPiece = async (data: string, offset: number): Promise<CopyPiece> => {
+/** Reads the piece of a directory that begins at an offset. */
+export const readCopyPiece = async (data: string, offset: number): Promise<CopyPiece> => {
   const files = filesIn(data)
-  const content = Buffer.alloc(pieceBytes(files, offset))
-  for (const { name, position, part } of partsOf({ files, content }, offset)) {
-    if (part.length === 0) continue
-    const file = openSync(join(data, name), 'r')
-    const { bytesRead } = await readAt(file, part, 0, part.length, position).finally(() => closeSync(file))
-    if (bytesRead < part.length) throw failure(`${name} has changed`)
-  }
-  return { files, content, sha256: hashOf(content) }
+  const content = await readPiece(seriesOf(data, files), offset)
+  return { files, content, sha256: hash('sha256', content) }
 }
 
 /**
@@ -56,13 +39,14 @@ export const receiveFiles = async (data: string, fetchPiece: (offset: number) =>
   const paths = files.flatMap(({ names }) => names.map((name) => join(data, name)))
   const folders = new Set(paths.flatMap((path) => foldersOf(path, data)))
   for (const folder of folders) mkdirSync(folder, { recursive: true, mode: 0o700 })
-  for (let offset = 0; offset < totalBytes(files); offset += COPY_PIECE_BYTES) {
+  await fetchFiles(seriesOf(data, files), async (offset) => {
     const piece = offset === 0 ? first : await fetchPiece(offset)
-    if (JSON.stringify(piece.files) !== JSON.stringify(files)) throw failure('the files of its source have changed')
-    if (piece.content.length !== pieceBytes(files, offset) || hashOf(piece.content) !== piece.sha256)
-      throw failure(`the piece at byte ${offset} does not match its checksum`)
-    for (const { name, part } of partsOf(piece, offset)) await append(join(data, name), part)
-  }
+    if (JSON.stringify(piece.files) !== JSON.stringify(files))
+      throw transferFailure('the files of its source have changed')
+    if (hash('sha256', piece.content) !== piece.sha256)
+      throw transferFailure(`the piece at byte ${offset} does not match its checksum`)
+    return piece.content
+  })
   for (const {
     names: [name = '', ...links],
   } of files)
@@ -70,29 +54,11 @@ export const receiveFiles = async (data: string, fetchPiece: (offset: number) =>
   await Promise.all([...paths, ...folders].map(syncLocalPath))
 }
 
-/** A small part goes to the page cache faster than to the thread pool. */
-const append = (path: string, part: Uint8Array): Promise<void> | void =>
-  (part.length > SMALL_PART_BYTES ? appendFile : appendFileSync)(path, part, { mode: 0o600 })
-
-/** Splits a piece into the parts of its files. An empty file has an empty part. */
-function* partsOf({ files, content }: Pick<CopyPiece, 'files' | 'content'>, offset: number) {
-  let start = -offset
-  for (const {
-    names: [name = ''],
-    bytes,
-  } of files) {
-    const [from, to] = [Math.max(0, start), Math.min(content.length, start + bytes)]
-    if (from <= to) yield { name, position: from - start, part: content.subarray(from, to) }
-    start += bytes
-  }
-}
-
-const pieceBytes = (files: readonly CopiedFile[], offset: number): number =>
-  Math.max(0, Math.min(COPY_PIECE_BYTES, totalBytes(files) - offset))
+/** A file with hard links travels once, under its first name. */
+const seriesOf = (directory: string, files: readonly CopiedFile[]): FileSeries => ({
+  directory,
+  files: files.map(({ names: [name = ''], bytes }) => ({ name, bytes })),
+})
 
 const foldersOf = (path: string, top: string): readonly string[] =>
   path.length <= top.length ? [] : [dirname(path), ...foldersOf(dirname(path), top)]
-
-const hashOf = (content: Uint8Array): string => createHash('sha256').update(content).digest('hex')
-
-const failure = (reason: string): DbClusterError => new DbClusterError('CONFLICT', `a copy has failed: ${reason}`)

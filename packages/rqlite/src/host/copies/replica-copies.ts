@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { syncLocalPath } from '@dbcluster/base'
+import { syncLocalPath, totalBytes } from '@dbcluster/base'
 import { createChecker, DbClusterError, decodeMessage, encodeMessage } from '@dbcluster/protocol'
 import { type CopyPiece, CopyPieceSchema, type PieceRequest } from '@dbcluster/protocol/internal'
 import type { VerifyRequest } from '../../integrity/replica-integrity.js'
@@ -23,7 +23,7 @@ import type { Newcomer, Sleeper, SleeperCopies } from '../sleeper-copies.js'
 import { LaunchMarks } from '../start/launch-mark.js'
 import { readStopRecord } from '../stop-record.js'
 import type { TaskQueues } from '../task-queues.js'
-import { filesIn, readPiece, receiveFiles, totalBytes } from './copy-files.js'
+import { filesIn, readCopyPiece, receiveFiles } from './copy-files.js'
 
 /** A replica with more in its SQLite file, snapshot and log moves through Raft. A wake then costs less than the transfer over libp2p. */
 const COPY_MAX_BYTES = 32 * 1024 * 1024
@@ -68,7 +68,7 @@ export class ReplicaCopies implements SleeperCopies {
   /** Answers the request of a host that fetches a replica. */
   serve(request: PieceRequest): Promise<Uint8Array> {
     return this.#whileAsleep(request, async (directory) =>
-      encodeMessage(await readPiece(replicaFiles(directory).data, request.offset)),
+      encodeMessage(await readCopyPiece(replicaFiles(directory).data, request.offset)),
     )
   }
 
