@@ -5,16 +5,19 @@ const PROTOCOL = '@dbcluster/protocol/client'
 
 /** What the SDK needs of the protocol, code and types, is put into it: over HTTP it has no dependency at all. */
 export default defineConfig(
-  library(['src/index.ts', 'src/libp2p.ts', 'src/libp2p-on-demand.ts', 'src/libp2p-unavailable.ts'], {
-    noExternal: [PROTOCOL],
-    external: ['#libp2p'],
-    onSuccess: undefined,
-    dts: {
-      entry: ['src/index.ts', 'src/libp2p.ts'],
-      compilerOptions: { paths: { [PROTOCOL]: ['../protocol/src/client.ts'] } },
+  library(
+    ['src/index.ts', 'src/internal.ts', 'src/libp2p.ts', 'src/libp2p-on-demand.ts', 'src/libp2p-unavailable.ts'],
+    {
+      noExternal: [PROTOCOL],
+      external: ['#libp2p'],
+      onSuccess: undefined,
+      dts: {
+        entry: ['src/index.ts', 'src/internal.ts', 'src/libp2p.ts'],
+        compilerOptions: { paths: { [PROTOCOL]: ['../protocol/src/client.ts'] } },
+      },
+      esbuildOptions(options) {
+        options.conditions = ['@dbcluster/source']
+      },
     },
-    esbuildOptions(options) {
-      options.conditions = ['@dbcluster/source']
-    },
-  }),
+  ),
 )

@@ -4,11 +4,13 @@ import {
   createHttpTransport,
   DbClusterError,
   isDbClusterError,
+  type Operation,
   type OperationOf,
   type OperationResults,
   type Transport,
   type WhoamiResult,
 } from '@dbcluster/client'
+import { type Results, toCamelCase } from '@dbcluster/client/internal'
 import { fromErrorBody, timeLimitMs } from '@dbcluster/protocol/client'
 import { createContext } from 'preact'
 import { useContext } from 'preact/hooks'
@@ -88,12 +90,16 @@ export class Session {
   }
 
   /** For operations that a client has no method for. */
-  async call<O extends keyof OperationResults>(
+  async call<O extends keyof Results>(
     operation: OperationOf<O>,
     { app = this.who.app }: { readonly app?: string } = {},
-  ): Promise<OperationResults[O]> {
+  ): Promise<Results[O]> {
     const requestId = `page-${Math.random().toString(36).slice(2)}`
-    return (await this.#transport(app).call<O>(operation, { timeoutMs: timeLimitMs(operation.op), requestId })).result
+    const { result } = await this.#transport(app).call<O>(operation, {
+      timeoutMs: timeLimitMs((operation as Operation).op),
+      requestId,
+    })
+    return toCamelCase(result)
   }
 
   /** What only `dbcluster dashboard` serves. */

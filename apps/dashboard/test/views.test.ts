@@ -57,7 +57,7 @@ test.each([1, 100, 10_000])('each of %i cells has its own place on the map', (co
 })
 
 test('small cells form bands, with the replicas that are down first', () => {
-  const node = { peer_id: '', databases: [3, 5, 8, 9], states: 'sLxs' }
+  const node = { peerId: '', databases: [3, 5, 8, 9], states: 'sLxs' }
   expect(arrange(node, gridFor(10_000, 330))).toEqual({ databases: [8, 5, 3, 9], states: 'xLss' })
 })
 

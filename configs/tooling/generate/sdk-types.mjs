@@ -44,19 +44,17 @@ const typeOf = (shape, found) => {
   if (choices) return choices.map((choice) => typeOf(choice, found)).join(' | ')
   if (items) return `ReadonlyArray<${typeOf(items, found)}>`
   if (values) return `Readonly<Record<string, ${typeOf(values, found)}>>`
-  const body = block(fields.flatMap((field) => membersOf(field, found)))
+  const body = block(fields.map((field) => memberOf(field, found)))
   if (typeName === undefined) return body
   const name = RENAMED[typeName] ?? typeName
   found.interfaces.set(name, `${comment(shape.typeDescription)}export interface ${name} ${body}`)
   return name
 }
 
-const membersOf = (field, found) => {
+const memberOf = (field, found) => {
   if ((field.choices ?? [field]).some(({ values }) => values)) found.records.add(field.name)
-  const name = camelCase(field.name)
-  const typed = `${field.isOptional ? '?' : ''}: ${typeOf(field, found)}`
-  const member = `${comment(field.tags.description)}readonly ${name}${typed}`
-  return name === field.name ? [member] : [member, `/** @deprecated Use \`${name}\`. */ readonly ${field.name}${typed}`]
+  const name = `${camelCase(field.name)}${field.isOptional ? '?' : ''}`
+  return `${comment(field.tags.description)}readonly ${name}: ${typeOf(field, found)}`
 }
 
 const optionsOf = ({ fields }, found) =>

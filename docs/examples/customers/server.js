@@ -36,7 +36,7 @@ const app = new Hono()
       from: 'template',
       owner,
       labels: { plan: 'free' },
-      settings: { max_size: '10MiB' },
+      settings: { maxSize: '10MiB' },
       key: { name: `sign-up of ${name}` },
     })
     setCookie(context, 'key', key.key, { httpOnly: true, sameSite: 'Strict', maxAge: 365 * 86_400 })

@@ -407,7 +407,6 @@ export interface Results {
     readonly databases: ReadonlyArray<string>
     /** The `cursor` of the next page; null on the last. Absent if the request had no filter, limit or cursor. */
     readonly nextCursor?: string | null
-    /** @deprecated Use `nextCursor`. */ readonly next_cursor?: string | null
   }
   readonly status: DatabaseStatusResult
   readonly hibernate: DatabaseStatusResult
@@ -450,7 +449,6 @@ export interface Results {
   readonly backups: {
     /** The `cursor` of the next page; null on the last. Absent if the request had no filter, limit or cursor. */
     readonly nextCursor?: string | null
-    /** @deprecated Use `nextCursor`. */ readonly next_cursor?: string | null
     readonly databases: ReadonlyArray<BackupSummary>
     /** The databases that this node cannot back up, with the reasons. Only other nodes get this list, instead of `databases`. */
     readonly failing?: ReadonlyArray<{
@@ -476,21 +474,16 @@ export interface Results {
 export interface SettingsChange {
   /** Idle time before the database sleeps, such as `30s`; 0 keeps it awake. Null: the default of the nodes. */
   readonly hibernationTimeout?: null | string | number
-  /** @deprecated Use `hibernationTimeout`. */ readonly hibernation_timeout?: null | string | number
   /** Bytes that rows and indexes may take; 0 for no limit. A change also takes `10MiB`. Null: the default of the nodes. */
   readonly maxSize?: null | string | number
-  /** @deprecated Use `maxSize`. */ readonly max_size?: null | string | number
   /** Writes, imports and restores fail with `DATABASE_READ_ONLY`. */
   readonly readOnly?: boolean | null
-  /** @deprecated Use `readOnly`. */ readonly read_only?: boolean | null
   /** A deletion or replacement fails with `DATABASE_PROTECTED`. */
   readonly protected?: boolean | null
   /** A libSQL client's 42 is bound as an INTEGER, and not as 42.0. */
   readonly integerArguments?: boolean | null
-  /** @deprecated Use `integerArguments`. */ readonly integer_arguments?: boolean | null
   /** When the nodes delete the database, as ISO 8601. A change also takes a duration from now, such as `2d`. Null: never. */
   readonly expiresAt?: null | string
-  /** @deprecated Use `expiresAt`. */ readonly expires_at?: null | string
   /** In a change, labels that are not named stay. Null removes one, or all. */
   readonly labels?: null | Readonly<Record<string, null | string>>
 }
@@ -526,10 +519,8 @@ export interface SchemaDiff {
   readonly changes: ReadonlyArray<SchemaChange>
   /** Whether `from` has had a write since `database` was branched from it, also through other branches. Absent: it is no branch of `from`, or is older than release 0.5.0. */
   readonly originalChanged?: boolean
-  /** @deprecated Use `originalChanged`. */ readonly original_changed?: boolean
   /** Present if `database` stems from an earlier, deleted database of the name `from`. The present one may belong to another customer. */
   readonly originalDeleted?: boolean
-  /** @deprecated Use `originalDeleted`. */ readonly original_deleted?: boolean
 }
 
 /** Databases that differ from one template in the same way. */
@@ -550,19 +541,16 @@ export interface BehindResult {
   /** Each database is in one of these. `without_template` includes the templates themselves. */
   readonly counts: {
     readonly upToDate: number
-    /** @deprecated Use `upToDate`. */ readonly up_to_date: number
     readonly behind: number
     readonly different: number
     readonly ahead: number
     readonly unknown: number
     readonly withoutTemplate: number
-    /** @deprecated Use `withoutTemplate`. */ readonly without_template: number
   }
   /** The templates that they were compared with, sorted. */
   readonly templates: ReadonlyArray<string>
   /** How many of those that are up to date became so in the last minute: the pace of a running migration. */
   readonly migratedLastMinute: number
-  /** @deprecated Use `migratedLastMinute`. */ readonly migrated_last_minute: number
   /** The databases that are not up to date: the 1,000 largest groups. */
   readonly groups: ReadonlyArray<SchemaGroup>
 }
@@ -581,15 +569,11 @@ export interface KeyInfo {
   /** The databases that the key may access. Null means all databases of the app. */
   readonly databases: ReadonlyArray<string> | null
   readonly mayCreate: boolean
-  /** @deprecated Use `mayCreate`. */ readonly may_create: boolean
   /** The expiry time (RFC 3339). Null if the key never expires. */
   readonly expiresAt: string | null
-  /** @deprecated Use `expiresAt`. */ readonly expires_at: string | null
   /** The creation time (RFC 3339). Null for a key that is defined only in configuration files. */
   readonly createdAt: string | null
-  /** @deprecated Use `createdAt`. */ readonly created_at: string | null
   readonly createdBy: string
-  /** @deprecated Use `createdBy`. */ readonly created_by: string
   /** True if the key was revoked, either directly or by the deletion of its database. */
   readonly revoked: boolean
 }
@@ -605,32 +589,23 @@ export interface CreateResult {
 
 export interface ReplicaStatus {
   readonly peerId: string
-  /** @deprecated Use `peerId`. */ readonly peer_id: string
   /** `active`, `stopped` (asleep), `starting`, `failed`, `lost`; `unreachable` when its node does not answer. */
   readonly status: string
   /** What it takes on disk, its log and snapshots included. */
   readonly sizeBytes: number | null
-  /** @deprecated Use `sizeBytes`. */ readonly size_bytes: number | null
   /** RFC 3339. Null also when the node has served no query since its start. */
   readonly lastQuery: string | null
-  /** @deprecated Use `lastQuery`. */ readonly last_query: string | null
   /** What that query was: `execute`, `query`, … */
   readonly lastOperation: string | null
-  /** @deprecated Use `lastOperation`. */ readonly last_operation: string | null
   /** The operations in progress. */
   readonly inFlight: number | null
-  /** @deprecated Use `inFlight`. */ readonly in_flight: number | null
   /** Why it does not agree to sleep. Null also when it sleeps, or would. */
   readonly awakeBecause: string | null
-  /** @deprecated Use `awakeBecause`. */ readonly awake_because: string | null
   /** Present while it has been applying one write for over 30 s. Later writes wait for that one. */
   readonly writeStuck?: true
-  /** @deprecated Use `writeStuck`. */ readonly write_stuck?: true
   /** Both ports are 0 for a replica that has never run. */
   readonly httpPort: number
-  /** @deprecated Use `httpPort`. */ readonly http_port: number
   readonly raftPort: number
-  /** @deprecated Use `raftPort`. */ readonly raft_port: number
   readonly leader: boolean
   /** Present while it is known to be damaged: what is wrong. With the status `lost` it is being replaced; otherwise it is kept. */
   readonly damage?: string
@@ -640,18 +615,8 @@ export interface ReplicaStatus {
   readonly pageLog?: {
     readonly generation: number
     readonly sizeBytes: number
-    /** @deprecated Use `sizeBytes`. */ readonly size_bytes: number
     /** RFC 3339. */
     readonly lastSync: string
-    /** @deprecated Use `lastSync`. */ readonly last_sync: string
-  }
-  /** @deprecated Use `pageLog`. */ readonly page_log?: {
-    readonly generation: number
-    readonly sizeBytes: number
-    /** @deprecated Use `sizeBytes`. */ readonly size_bytes: number
-    /** RFC 3339. */
-    readonly lastSync: string
-    /** @deprecated Use `lastSync`. */ readonly last_sync: string
   }
 }
 
@@ -667,21 +632,16 @@ export interface MoveStatus {
 export interface Settings {
   /** Idle time before the database sleeps, such as `30s`; 0 keeps it awake. Null: the default of the nodes. */
   readonly hibernationTimeout: null | string
-  /** @deprecated Use `hibernationTimeout`. */ readonly hibernation_timeout: null | string
   /** Bytes that rows and indexes may take; 0 for no limit. A change also takes `10MiB`. Null: the default of the nodes. */
   readonly maxSize: null | number
-  /** @deprecated Use `maxSize`. */ readonly max_size: null | number
   /** Writes, imports and restores fail with `DATABASE_READ_ONLY`. */
   readonly readOnly: boolean
-  /** @deprecated Use `readOnly`. */ readonly read_only: boolean
   /** A deletion or replacement fails with `DATABASE_PROTECTED`. */
   readonly protected: boolean
   /** A libSQL client's 42 is bound as an INTEGER, and not as 42.0. */
   readonly integerArguments: boolean
-  /** @deprecated Use `integerArguments`. */ readonly integer_arguments: boolean
   /** When the nodes delete the database, as ISO 8601. A change also takes a duration from now, such as `2d`. Null: never. */
   readonly expiresAt: null | string
-  /** @deprecated Use `expiresAt`. */ readonly expires_at: null | string
   /** In a change, labels that are not named stay. Null removes one, or all. */
   readonly labels: Readonly<Record<string, string>>
 }
@@ -694,50 +654,38 @@ export interface DatabaseStatusResult {
   /** For people: `1 of 3 replicas up`. */
   readonly summary: string
   readonly replicasUp: number
-  /** @deprecated Use `replicasUp`. */ readonly replicas_up: number
   /** Those that are lost, failed or out of reach, or not there at all: above 0 somebody should look. */
   readonly replicasMissing: number
-  /** @deprecated Use `replicasMissing`. */ readonly replicas_missing: number
   /** How many replicas it should have. */
   readonly replicationFactor: number
-  /** @deprecated Use `replicationFactor`. */ readonly replication_factor: number
   /** Why it does not sleep; null when it sleeps. */
   readonly awakeBecause: string | null
-  /** @deprecated Use `awakeBecause`. */ readonly awake_because: string | null
   readonly replicas: ReadonlyArray<ReplicaStatus>
   /** Only in an inventory. Absent if it has none. */
   readonly labels?: Readonly<Record<string, string>>
   readonly clusterId: string
-  /** @deprecated Use `clusterId`. */ readonly cluster_id: string
   readonly rqliteVersion: string
-  /** @deprecated Use `rqliteVersion`. */ readonly rqlite_version: string
   /** Present while the balancer or an operator moves one of its replicas. */
   readonly moving?: MoveStatus
   readonly settings: Settings
   /** The `max_size` that applies, its own or that of the nodes. Null: it has no limit. */
   readonly sizeLimitBytes: number | null
-  /** @deprecated Use `sizeLimitBytes`. */ readonly size_limit_bytes: number | null
 }
 
 /** A database with all its settings. */
 export interface SettingsResult {
   /** Idle time before the database sleeps, such as `30s`; 0 keeps it awake. Null: the default of the nodes. */
   readonly hibernationTimeout: null | string
-  /** @deprecated Use `hibernationTimeout`. */ readonly hibernation_timeout: null | string
   /** Bytes that rows and indexes may take; 0 for no limit. A change also takes `10MiB`. Null: the default of the nodes. */
   readonly maxSize: null | number
-  /** @deprecated Use `maxSize`. */ readonly max_size: null | number
   /** Writes, imports and restores fail with `DATABASE_READ_ONLY`. */
   readonly readOnly: boolean
-  /** @deprecated Use `readOnly`. */ readonly read_only: boolean
   /** A deletion or replacement fails with `DATABASE_PROTECTED`. */
   readonly protected: boolean
   /** A libSQL client's 42 is bound as an INTEGER, and not as 42.0. */
   readonly integerArguments: boolean
-  /** @deprecated Use `integerArguments`. */ readonly integer_arguments: boolean
   /** When the nodes delete the database, as ISO 8601. A change also takes a duration from now, such as `2d`. Null: never. */
   readonly expiresAt: null | string
-  /** @deprecated Use `expiresAt`. */ readonly expires_at: null | string
   /** In a change, labels that are not named stay. Null removes one, or all. */
   readonly labels: Readonly<Record<string, string>>
   readonly database: string
@@ -777,10 +725,8 @@ export interface CopyPosition {
 export interface BackupInfo {
   /** RFC 3339, by the clock of the node that made it. */
   readonly takenAt: string
-  /** @deprecated Use `takenAt`. */ readonly taken_at: string
   /** What it takes in the store, compressed. */
   readonly storedBytes: number
-  /** @deprecated Use `storedBytes`. */ readonly stored_bytes: number
   /** Rises when the database is deleted or replaced. */
   readonly generation: number
   /** Absent: the backup names none. */
@@ -794,7 +740,6 @@ export interface BackupInfo {
   /** Absent: it is in the store. Else a node still has the replica of the database that was deleted or replaced then. */
   readonly quarantine?: {
     readonly peerId: string
-    /** @deprecated Use `peerId`. */ readonly peer_id: string
     /** 0: of the leader, which had everything. */
     readonly rank: number
   }
@@ -820,19 +765,11 @@ export interface ErasureReport {
   }>
   /** With `with_copies`: the first 1,000 copies that it has erased too. The other lists then cover them as well. */
   readonly erasedCopies?: ReadonlyArray<string>
-  /** @deprecated Use `erasedCopies`. */ readonly erased_copies?: ReadonlyArray<string>
   /** Ids of other networks that have backups of this name in the store. */
   readonly otherNetworks: ReadonlyArray<string>
-  /** @deprecated Use `otherNetworks`. */ readonly other_networks: ReadonlyArray<string>
   /** The nodes that have not erased it yet. Each does so by itself when it can. */
   readonly pendingNodes: ReadonlyArray<{
     readonly peerId: string
-    /** @deprecated Use `peerId`. */ readonly peer_id: string
-    readonly name: string
-  }>
-  /** @deprecated Use `pendingNodes`. */ readonly pending_nodes: ReadonlyArray<{
-    readonly peerId: string
-    /** @deprecated Use `peerId`. */ readonly peer_id: string
     readonly name: string
   }>
 }
@@ -841,7 +778,6 @@ export interface ErasureReport {
 export interface DamagedBackup {
   /** RFC 3339. */
   readonly takenAt: string
-  /** @deprecated Use `takenAt`. */ readonly taken_at: string
   /** For people. */
   readonly reason: string
 }
@@ -849,7 +785,6 @@ export interface DamagedBackup {
 /** Why a node cannot back a database up. */
 export interface BackupFailure {
   readonly peerId: string
-  /** @deprecated Use `peerId`. */ readonly peer_id: string
   /** The name of the node, or its peer id if it has none. */
   readonly node: string
   /** For people. */
@@ -860,7 +795,6 @@ export interface BackupFailure {
 export interface JobStatus {
   /** Internal tables of the file that the import left out, such as `_cf_KV`. */
   readonly leftOut?: ReadonlyArray<string>
-  /** @deprecated Use `leftOut`. */ readonly left_out?: ReadonlyArray<string>
   /** The import has kept these rows, as SQLite does. */
   readonly orphans?: ReadonlyArray<OrphanRows>
   /** One line for each guess about a text file, and for each kind of value that may surprise. */
@@ -884,10 +818,8 @@ export interface JobStatus {
   readonly reached?: Reached
   /** Whether a promotion has replaced writes that came after the branch was made. `notes` says so too. Absent: unknown, or no branch of the target. */
   readonly originalChanged?: boolean
-  /** @deprecated Use `originalChanged`. */ readonly original_changed?: boolean
   /** Present if the new database lacks a migration of its template. `notes` says so too. */
   readonly isBehind?: true
-  /** @deprecated Use `isBehind`. */ readonly is_behind?: true
   /** What a purge has deleted from the store, once it is `done`. */
   readonly purged?: {
     readonly backups: number
@@ -897,7 +829,6 @@ export interface JobStatus {
   readonly erased?: ErasureReport
   /** False when the last backup held the very same already. */
   readonly isNew?: boolean
-  /** @deprecated Use `isNew`. */ readonly is_new?: boolean
   /** What a check of backups has found, once it is `done`. */
   readonly checked?: number
   readonly damaged?: ReadonlyArray<DamagedBackup>
@@ -916,10 +847,8 @@ export interface JobStatus {
 export interface ErasurePreview {
   /** The copies that it would erase too, sorted by name: the first 1,000. */
   readonly erasedCopies: ReadonlyArray<string>
-  /** @deprecated Use `erasedCopies`. */ readonly erased_copies: ReadonlyArray<string>
   /** How many copies it would erase. */
   readonly erasedCount: number
-  /** @deprecated Use `erasedCount`. */ readonly erased_count: number
   /** The first 1,000 copies that it would leave. */
   readonly copies: ReadonlyArray<{
     readonly database: string
@@ -938,16 +867,12 @@ export interface StatementUsage {
   readonly rows: number
   /** The time that SQLite has worked on them. */
   readonly ownMs: number
-  /** @deprecated Use `ownMs`. */ readonly own_ms: number
   /** The time inside the nodes: also the waits for a wake, a lock, other nodes and the commit. */
   readonly totalMs: number
-  /** @deprecated Use `totalMs`. */ readonly total_ms: number
   /** Of that time. */
   readonly p99Ms: number
-  /** @deprecated Use `p99Ms`. */ readonly p99_ms: number
   /** Whether SQLite's plan reads a whole table. Null: the plan is not known. */
   readonly fullScan: boolean | null
-  /** @deprecated Use `fullScan`. */ readonly full_scan: boolean | null
   /** The steps of that plan, with two spaces for each level of the tree. */
   readonly plan: ReadonlyArray<string> | null
 }
@@ -961,14 +886,10 @@ export interface UsageResult {
   /** Statements that failed. They also count as reads or writes. */
   readonly errors: number
   readonly rowsReturned: number
-  /** @deprecated Use `rowsReturned`. */ readonly rows_returned: number
   readonly rowsChanged: number
-  /** @deprecated Use `rowsChanged`. */ readonly rows_changed: number
   /** Time inside the nodes, of all requests together. */
   readonly timeMs: number
-  /** @deprecated Use `timeMs`. */ readonly time_ms: number
   readonly secondsAwake: number
-  /** @deprecated Use `secondsAwake`. */ readonly seconds_awake: number
   readonly wakes: number
   /** The app's own name. */
   readonly database: string
@@ -978,7 +899,6 @@ export interface UsageResult {
   readonly statements: ReadonlyArray<StatementUsage>
   /** Peer ids of members that did not answer. Their counts are missing. */
   readonly silentNodes: ReadonlyArray<string>
-  /** @deprecated Use `silentNodes`. */ readonly silent_nodes: ReadonlyArray<string>
 }
 
 /** One database in a list. */
@@ -990,14 +910,10 @@ export interface DatabaseSummary {
   /** Statements that failed. They also count as reads or writes. */
   readonly errors: number
   readonly rowsReturned: number
-  /** @deprecated Use `rowsReturned`. */ readonly rows_returned: number
   readonly rowsChanged: number
-  /** @deprecated Use `rowsChanged`. */ readonly rows_changed: number
   /** Time inside the nodes, of all requests together. */
   readonly timeMs: number
-  /** @deprecated Use `timeMs`. */ readonly time_ms: number
   readonly secondsAwake: number
-  /** @deprecated Use `secondsAwake`. */ readonly seconds_awake: number
   readonly wakes: number
   readonly app: string
   /** The app's own name. */
@@ -1007,21 +923,15 @@ export interface DatabaseSummary {
   /** For people: `1 of 3 replicas up`. */
   readonly summary: string
   readonly replicasUp: number
-  /** @deprecated Use `replicasUp`. */ readonly replicas_up: number
   readonly replicationFactor: number
-  /** @deprecated Use `replicationFactor`. */ readonly replication_factor: number
   /** Why it does not sleep; null when it sleeps. */
   readonly awakeBecause: string | null
-  /** @deprecated Use `awakeBecause`. */ readonly awake_because: string | null
   /** The SQLite file of the largest replica. Null: no node with a replica answered. */
   readonly dataBytes: number | null
-  /** @deprecated Use `dataBytes`. */ readonly data_bytes: number | null
   /** All other files of that replica: Raft's log and snapshots. */
   readonly logBytes: number | null
-  /** @deprecated Use `logBytes`. */ readonly log_bytes: number | null
   /** RFC 3339. Null: no query since the nodes started. */
   readonly lastQuery: string | null
-  /** @deprecated Use `lastQuery`. */ readonly last_query: string | null
   /** Absent if it has none. */
   readonly labels?: Readonly<Record<string, string>>
 }
@@ -1030,13 +940,11 @@ export interface DatabaseSummary {
 export interface DatabasePage {
   /** The `cursor` of the next page; null on the last. Absent if the request had no filter, limit or cursor. */
   readonly nextCursor?: string | null
-  /** @deprecated Use `nextCursor`. */ readonly next_cursor?: string | null
   readonly databases: ReadonlyArray<DatabaseSummary>
   /** Databases that match, on all pages. */
   readonly total: number
   /** Peer ids of members that did not answer. */
   readonly silentNodes: ReadonlyArray<string>
-  /** @deprecated Use `silentNodes`. */ readonly silent_nodes: ReadonlyArray<string>
 }
 
 /** What happened in one step of time. */
@@ -1050,26 +958,21 @@ export interface ActivityPoint {
   readonly errors: number
   /** Null without requests. */
   readonly p50Ms: number | null
-  /** @deprecated Use `p50Ms`. */ readonly p50_ms: number | null
   readonly p99Ms: number | null
-  /** @deprecated Use `p99Ms`. */ readonly p99_ms: number | null
   /** The most databases that were awake at one time. */
   readonly awake: number
   readonly wakes: number
   /** The mean time of these wakes. Null without wakes. */
   readonly wakeMs: number | null
-  /** @deprecated Use `wakeMs`. */ readonly wake_ms: number | null
 }
 
 /** The last hour or day of one app or of all, summed over the nodes. */
 export interface ActivityResult {
   readonly stepSeconds: number
-  /** @deprecated Use `stepSeconds`. */ readonly step_seconds: number
   /** The oldest first. */
   readonly points: ReadonlyArray<ActivityPoint>
   /** Peer ids of members that did not answer. */
   readonly silentNodes: ReadonlyArray<string>
-  /** @deprecated Use `silentNodes`. */ readonly silent_nodes: ReadonlyArray<string>
 }
 
 /** Something that an operator should act on. */
@@ -1081,7 +984,6 @@ export interface Problem {
   readonly summary: string
   /** One or two sentences: what to do. Commands stand in backticks. */
   readonly nextStep: string
-  /** @deprecated Use `nextStep`. */ readonly next_step: string
   /** RFC 3339: since when the node that answers has seen it. */
   readonly since: string
   /** Peer id of the node that it is about. */
@@ -1091,14 +993,11 @@ export interface Problem {
 /** The routine scrub of one node. */
 export interface NodeScrub {
   readonly peerId: string
-  /** @deprecated Use `peerId`. */ readonly peer_id: string
   readonly name: string
   /** `database.scrub_interval` of the node. 0: its routine scrub is off. */
   readonly intervalSeconds: number
-  /** @deprecated Use `intervalSeconds`. */ readonly interval_seconds: number
   /** The node has verified each of its replicas within this time. Null: it has not verified all of them yet. */
   readonly ageSeconds: number | null
-  /** @deprecated Use `ageSeconds`. */ readonly age_seconds: number | null
   /** Replicas that the last pass could not verify. The node keeps trying them. */
   readonly unverified: number
   /** Present during a pass: how many of its replicas the node has visited. */
@@ -1115,7 +1014,6 @@ export interface RequestedScrub {
   readonly database?: string
   /** RFC 3339. */
   readonly startedAt: string
-  /** @deprecated Use `startedAt`. */ readonly started_at: string
   /** `ended`: no node that answers works on it any more. */
   readonly state: "running" | "ended" | "cancelled"
   readonly total: number
@@ -1129,10 +1027,8 @@ export interface RequestedScrub {
   readonly unverified: number
   /** The full names of their databases, the first 20. */
   readonly unverifiedDatabases: ReadonlyArray<string>
-  /** @deprecated Use `unverifiedDatabases`. */ readonly unverified_databases: ReadonlyArray<string>
   /** Peer ids of nodes that should take part, and do not answer or never got the request. */
   readonly missingNodes: ReadonlyArray<string>
-  /** @deprecated Use `missingNodes`. */ readonly missing_nodes: ReadonlyArray<string>
 }
 
 /** A database that has a damaged replica now, or replicas that differ or cannot be compared. */
@@ -1164,7 +1060,6 @@ export interface DamageRepair {
 export interface ScrubStatus {
   /** The largest `age_seconds` of the nodes that answer. Null: one of them has not verified all its replicas yet. */
   readonly oldestAgeSeconds: number | null
-  /** @deprecated Use `oldestAgeSeconds`. */ readonly oldest_age_seconds: number | null
   readonly nodes: ReadonlyArray<NodeScrub>
   /** The newest first. */
   readonly requested: ReadonlyArray<RequestedScrub>
@@ -1174,7 +1069,6 @@ export interface ScrubStatus {
   readonly repairs: ReadonlyArray<DamageRepair>
   /** Peer ids of members that did not answer. */
   readonly silentNodes: ReadonlyArray<string>
-  /** @deprecated Use `silentNodes`. */ readonly silent_nodes: ReadonlyArray<string>
 }
 
 /** Something that happened to a database or a node. */
@@ -1222,13 +1116,6 @@ export interface OverviewResult {
     /** How many databases have failed their last test. `problems` names them. */
     readonly failing: number
   }
-  /** @deprecated Use `restoreTest`. */ readonly restore_test?: {
-    /** RFC 3339. */
-    readonly at: string
-    readonly passed: boolean
-    /** How many databases have failed their last test. `problems` names them. */
-    readonly failing: number
-  }
   /** Only for operators. */
   readonly scrub?: ScrubStatus
   /** The newest first, at most 50. */
@@ -1238,7 +1125,6 @@ export interface OverviewResult {
 /** The replicas on one node. The two fields have one entry for each replica. */
 export interface NodeReplicas {
   readonly peerId: string
-  /** @deprecated Use `peerId`. */ readonly peer_id: string
   /** Indexes into `ReplicaMap.databases`, ascending. */
   readonly databases: ReadonlyArray<number>
   /** `L`: awake, and leads. `a`: awake. `s`: asleep. `w`: starting or waking. `x`: failed, lost or out of reach. */
@@ -1249,7 +1135,6 @@ export interface NodeReplicas {
 export interface ReplicaMap {
   /** The `cursor` of the next page; null on the last. Absent if the request had no filter, limit or cursor. */
   readonly nextCursor?: string | null
-  /** @deprecated Use `nextCursor`. */ readonly next_cursor?: string | null
   /** Full names (`myapp_users`), sorted. */
   readonly databases: ReadonlyArray<string>
   /** Every member of the network. */
@@ -1266,14 +1151,12 @@ export interface WhoamiResult {
   /** The databases that the credential may access. Null means all databases of the app. */
   readonly databases: ReadonlyArray<string> | null
   readonly mayCreate: boolean
-  /** @deprecated Use `mayCreate`. */ readonly may_create: boolean
   /** Whether the caller is an operator. An operator has the cluster key. */
   readonly operator: boolean
   /** RFC 3339: the time of the network. Count durations from it, because your own clock may be wrong. Nodes before 0.7.0 omit it. */
   readonly time?: string
   /** Present for a narrow token, which only reads and writes rows. */
   readonly rowsOnly?: true
-  /** @deprecated Use `rowsOnly`. */ readonly rows_only?: true
   /** The only tables that a narrow token may use, in lower case. */
   readonly tables?: ReadonlyArray<string>
 }
@@ -1286,10 +1169,8 @@ export interface TokenInfo {
   readonly scope: "read" | "write"
   /** The expiry time (RFC 3339). */
   readonly expiresAt: string
-  /** @deprecated Use `expiresAt`. */ readonly expires_at: string
   /** Present for a narrow token, which only reads and writes rows. */
   readonly rowsOnly?: true
-  /** @deprecated Use `rowsOnly`. */ readonly rows_only?: true
   /** The only tables that a narrow token may use, in lower case. */
   readonly tables?: ReadonlyArray<string>
 }
@@ -1300,9 +1181,7 @@ export interface ErrorBody {
   readonly message: string
   readonly hint?: string
   readonly requestId?: string
-  /** @deprecated Use `requestId`. */ readonly request_id?: string
   readonly statementIndex?: number
-  /** @deprecated Use `statementIndex`. */ readonly statement_index?: number
   readonly details?: Readonly<Record<string, unknown>>
 }
 
@@ -1323,10 +1202,8 @@ export interface JobInfo {
   readonly state: "running" | "done" | "failed"
   /** RFC 3339. */
   readonly startedAt: string
-  /** @deprecated Use `startedAt`. */ readonly started_at: string
   /** RFC 3339. Null while it runs. */
   readonly endedAt: string | null
-  /** @deprecated Use `endedAt`. */ readonly ended_at: string | null
   /** Its progress, and in the end its result. */
   readonly status: JobStatus
   /** Why it failed. */
@@ -1348,7 +1225,6 @@ export interface BackupSummary {
   readonly exists: boolean
   readonly backups: number
   readonly storedBytes: number
-  /** @deprecated Use `storedBytes`. */ readonly stored_bytes: number
   /** Null: there is none. */
   readonly last: BackupInfo | null
 }
@@ -1360,10 +1236,8 @@ export interface RestorePreview {
   readonly generation: number
   /** True if the state comes from a database that has since been deleted or replaced, or from an earlier network. */
   readonly hasEnded: boolean
-  /** @deprecated Use `hasEnded`. */ readonly has_ended: boolean
   /** True if this state is known to be current: the database has had no write since `time`. */
   readonly isPresent: boolean
-  /** @deprecated Use `isPresent`. */ readonly is_present: boolean
   /** Messages that explain how the restored data would differ from the data at the requested time. */
   readonly notes: ReadonlyArray<string>
 }
@@ -1410,11 +1284,9 @@ export interface NodeStatus {
   readonly zone?: string
   /** Present while its disk is nearly full: it takes no new replicas. */
   readonly diskLow?: true
-  /** @deprecated Use `diskLow`. */ readonly disk_low?: true
   /** Whether its balancer is switched off, waits for its turn, or moves a replica. Absent: it has nothing to move. */
   readonly balancer?: "off" | "waiting" | "moving"
   readonly peerId: string
-  /** @deprecated Use `peerId`. */ readonly peer_id: string
   /** `node.name` of its configuration, by default its host name. */
   readonly name: string
   /** Host name or IP address by which the other nodes reach it. */
@@ -1422,16 +1294,12 @@ export interface NodeStatus {
   readonly health: "healthy" | "suspect" | "unhealthy"
   /** RFC 3339 by the asked node's clock; null when it has not been seen since that node's start. */
   readonly lastSeen: string | null
-  /** @deprecated Use `lastSeen`. */ readonly last_seen: string | null
   readonly databases: number
   readonly maxDatabases: number
-  /** @deprecated Use `maxDatabases`. */ readonly max_databases: number
   /** Replicas that are awake there. Absent, like `max_awake`, until the node has reported them. */
   readonly awake?: number
   readonly maxAwake?: number
-  /** @deprecated Use `maxAwake`. */ readonly max_awake?: number
   readonly rqliteVersion: string
-  /** @deprecated Use `rqliteVersion`. */ readonly rqlite_version: string
   /** Its release of dbcluster. Absent: the node that was asked has no record of this one yet. */
   readonly version?: string
   /** The newest level that this release knows. */
@@ -1473,18 +1341,8 @@ export interface NetworkStatus {
   readonly defaultSettings?: {
     /** A duration such as `1m`. With `0`, databases stay awake. */
     readonly hibernationTimeout: string
-    /** @deprecated Use `hibernationTimeout`. */ readonly hibernation_timeout: string
     /** In bytes. 0 means no limit. */
     readonly maxSize: number
-    /** @deprecated Use `maxSize`. */ readonly max_size: number
-  }
-  /** @deprecated Use `defaultSettings`. */ readonly default_settings?: {
-    /** A duration such as `1m`. With `0`, databases stay awake. */
-    readonly hibernationTimeout: string
-    /** @deprecated Use `hibernationTimeout`. */ readonly hibernation_timeout: string
-    /** In bytes. 0 means no limit. */
-    readonly maxSize: number
-    /** @deprecated Use `maxSize`. */ readonly max_size: number
   }
   /** Present where the node that was asked is not admitted yet, or waits for the upgrade of its network: why, and what to do. */
   readonly waiting?: {

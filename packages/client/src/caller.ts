@@ -4,7 +4,7 @@ import { checkOptions, type OptionNames } from './check-options.js'
 import type { AskNodes } from './jobs/ask-nodes.js'
 import { fieldsFrom, optionNames } from './options.js'
 import { randomId } from './random-id.js'
-import { withCamelCase } from './spelling.js'
+import { toCamelCase } from './spelling.js'
 import type { OperationOf, Transport, TransportAnswer } from './transport.js'
 
 /** Settings that every method takes. */
@@ -64,7 +64,7 @@ export class Caller {
     operation: OperationOf<O> & { readonly op: O },
     options?: CallOptions,
   ): Promise<Results[O]> {
-    return withCamelCase((await this.call<O>(operation, options)).result)
+    return toCamelCase((await this.call<O>(operation, options)).result)
   }
 
   /** Returns the response as the transport gives it. @param names all options of the method, if it has more than every method has */

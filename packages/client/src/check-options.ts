@@ -61,6 +61,15 @@ export const checkCredentialOptions = (what: string, options: unknown, names: Op
   throw new DbClusterError('INVALID_REQUEST', message, { hint: hintOf(names) })
 }
 
+/** Refuses an unknown name that was probably meant to be one of `names`. @throws DbClusterError `INVALID_REQUEST` */
+export const refuseMisspelt = (fault: string, name: string, names: OptionNames): void => {
+  const meant = meantBy(name, names)
+  if (meant)
+    throw new DbClusterError('INVALID_REQUEST', `${fault} ${JSON.stringify(name)}; did you mean ${meant}?`, {
+      hint: hintOf(names),
+    })
+}
+
 const isNamed = (options: unknown): options is object =>
   typeof options === 'object' && options !== null && !Array.isArray(options)
 

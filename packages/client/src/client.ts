@@ -25,6 +25,7 @@ import { createDeletion, type DatabaseDeletion } from './deletion.js'
 import { type ClientBackups, createBackups } from './jobs/backups.js'
 import { type ClientJobs, createJobs } from './jobs/jobs.js'
 import type { FileSource } from './jobs/parts-of.js'
+import { reportTo } from './jobs/run-job.js'
 import { type ImportResult, SEND_IMPORT_OPTIONS, type SendImportOptions, sendImport } from './jobs/send-import.js'
 import { type ClientKeys, type ClientTokens, createKeys, createTokens } from './keys.js'
 import { createList, type DatabaseList, LIST_OPTIONS } from './lists.js'
@@ -32,6 +33,7 @@ import { fieldsFrom, type OptionsOf, optionNames } from './options.js'
 import type { Row } from './results.js'
 import { type ClientScrub, createScrub } from './scrub.js'
 import { type CreatedDatabase, type CreateOptions, signUp } from './sign-up.js'
+import { toCamelCase } from './spelling.js'
 import type { SqlFragment } from './sql.js'
 import type { Transport } from './transport.js'
 
@@ -77,7 +79,7 @@ export interface Client extends AsyncDisposable {
     ): AsyncIterable<AcrossResult<T>>
     /**
      * The selected databases that were created, changed, replaced or deleted since their positions. It wakes none, and the nodes store nothing.
-     * @throws DbClusterError `INVALID_VALUE` for a filter or a position; `UPGRADE_REQUIRED` before 0.6.0
+     * @throws DbClusterError `INVALID_VALUE` for a filter or a position
      */
     changes<T = Row>(filters: ListFilters, options?: ChangesOptions): ChangeFeed<T>
     /**
@@ -131,11 +133,12 @@ export const createClientOver = (transport: Transport, credential?: string): Cli
       import: async (name, source, options = {}) => {
         checkOptions('import', options, IMPORT_OPTIONS)
         const { requestId, bytes, job, onProgress, signal } = options
-        return sendImport(
+        const imported = await sendImport(
           caller.steps(requestId),
           { op: 'import', database: checkDatabaseName(name), replace: false, ...fieldsFrom('import', options) },
-          { source, bytes, job, onProgress, signal },
+          { source, bytes, job, onProgress: reportTo(onProgress), signal },
         )
+        return toCamelCase(imported)
       },
       ...createDeletion(caller),
     },

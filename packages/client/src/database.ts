@@ -41,7 +41,7 @@ import {
   toObjects,
   toOutcome,
 } from './results.js'
-import { toNodeSettings, withoutStaleNames, withReadValues } from './spelling.js'
+import { toNodeSettings } from './spelling.js'
 import { type SqlFragment, type SqlInterpolation, sql as sqlTag } from './sql.js'
 import type { SqlInputArgs } from './sql-values.js'
 import { type StatementInput, toStatement, toStatements } from './statements.js'
@@ -205,19 +205,17 @@ export class Database {
 
   /** Its size limit, its timeout, its protection and its labels. */
   async settings(options?: CallOptions): Promise<SettingsResult> {
-    return withReadValues(await this.#caller.send({ op: 'settings', database: this.name }, options))
+    return this.#caller.send({ op: 'settings', database: this.name }, options)
   }
 
   /**
    * Changes the settings that are named; null unsets one. The change is in force when the call returns. Takes an `admin` key.
    * @returns all settings
-   * @throws DbClusterError `INVALID_VALUE`, `UPGRADE_REQUIRED`
+   * @throws DbClusterError `INVALID_REQUEST` for an unknown setting, `INVALID_VALUE`
    */
   async changeSettings(change: SettingsChange, options?: CallOptions): Promise<SettingsResult> {
-    const fields = toNodeSettings(await withoutStaleNames(change, () => this.settings(options)))
     // The result of another database's `settings` must not redirect the change.
-    const operation = { ...fields, op: 'changeSettings', database: this.name } as const
-    return withReadValues(await this.#caller.sendAsIs<'changeSettings'>(operation, options))
+    return this.#caller.sendAsIs({ ...toNodeSettings(change), op: 'changeSettings', database: this.name }, options)
   }
 
   /** What the nodes have counted for this database, and its top statements. */

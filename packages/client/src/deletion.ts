@@ -1,13 +1,12 @@
-import { checkDatabaseName, type ErasureReport as NodeReport } from '@dbcluster/protocol/client'
+import { checkDatabaseName } from '@dbcluster/protocol/client'
 import type { DeleteResult, ErasurePreview, ErasureReport } from '../generated/operations.js'
 import type { Caller, CallOptions } from './caller.js'
 import type { OptionNames } from './check-options.js'
 import { type BackupOptions, follow } from './jobs/run-job.js'
 import type { OptionsOf } from './options.js'
-import { withCamelCase } from './spelling.js'
 
 /** The result of an erasure. */
-export interface EraseResult extends NodeReport {
+export interface EraseResult extends ErasureReport {
   /** What is left, in sentences for people. */
   readonly notes: readonly string[]
 }
@@ -23,7 +22,7 @@ export interface DatabaseDeletion {
    * it afterwards. It takes an `admin` key for the whole app.
    * @throws DbClusterError `DATABASE_NOT_FOUND` if the name never had a database, `DATABASE_PROTECTED`; after `OUTCOME_UNKNOWN`, call it again
    */
-  erase(name: string, options?: BackupOptions & OptionsOf<'erase'>): Promise<EraseResult & ErasureReport>
+  erase(name: string, options?: BackupOptions & OptionsOf<'erase'>): Promise<EraseResult>
   /** Lists the copies that {@link erase} would take and leave with `withCopies`. It changes nothing. @throws DbClusterError `DATABASE_NOT_FOUND` */
   previewErasure(name: string, options?: CallOptions): Promise<ErasurePreview>
 }
@@ -43,7 +42,7 @@ export const createDeletion = (caller: Caller): DatabaseDeletion => {
       caller.send({ op: 'previewErasure', database: checkDatabaseName(name) }, options),
     erase: async (name, options) => {
       const { erased, notes = [] } = await follow(caller, { op: 'erase', database: checkDatabaseName(name) }, options)
-      return withCamelCase({ ...erased, notes })
+      return { ...(erased as ErasureReport), notes }
     },
   }
 }

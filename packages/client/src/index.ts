@@ -1,69 +1,70 @@
 export {
   type ActivityPeriod,
-  type ActivityPoint,
-  type ActivityResult,
-  type BackupInfo,
   type BackupListRequest,
-  type BackupSummary,
   type Consistency,
-  type DatabasePage,
   type DatabasePageRequest,
   type DatabaseStatus,
-  type DatabaseStatusResult,
-  type DatabaseSummary,
   DbClusterError,
-  type DeleteResult,
-  type ErasureReport,
   type ErrorCode,
   type ExportFormat,
-  type HistoryEntry,
-  type HistoryGap,
-  type HistoryPage,
   type ImportSettings,
   isDbClusterError,
   type JobFilter,
-  type JobInfo,
   type JobKind,
-  type JobList,
-  type KeyInfo,
   type ListFilters,
   type ListRequest,
   type MoveRequest,
-  type MoveStatus,
-  type NetworkEvent,
-  type NodeStatus,
   type Operation,
   type OperationName,
   type OperationResults,
-  type OverviewResult,
-  type Problem,
-  type Reached,
-  type RepairProgress,
-  type ReplicaMap,
-  type ReplicaStatus,
-  type RestorePreview,
   type ResultMeta,
-  type SchemaChange,
-  type SchemaDiff,
-  type Settings,
-  type SettingsResult,
   type SqlValue,
   type StatementSort,
-  type StatementUsage,
-  type TableSchema,
-  type TokenInfo,
-  type UsageResult,
-  type WhoamiResult,
 } from '@dbcluster/protocol/client'
 export type {
+  ActivityPoint,
+  ActivityResult,
+  BackupInfo,
+  BackupSummary,
   BehindResult,
   DamagedDatabase,
   DamageRepair,
+  DatabasePage,
+  DatabaseStatusResult,
+  DatabaseSummary,
+  DeleteResult,
+  ErasureReport,
+  HistoryEntry,
+  HistoryGap,
+  HistoryPage,
+  JobInfo,
+  JobList,
   JobStatus,
+  KeyInfo,
+  MoveStatus,
+  NetworkEvent,
+  NodeReplicas,
   NodeScrub,
+  NodeStatus,
+  OverviewResult,
+  Problem,
+  Reached,
+  RepairProgress,
+  ReplicaMap,
+  ReplicaStatus,
   RequestedScrub,
+  RestorePreview,
+  SchemaChange,
+  SchemaDiff,
   ScrubStatus,
+  Settings,
   SettingsChange,
+  SettingsResult,
+  StatementUsage,
+  TableSchema,
+  TokenInfo,
+  UsageResult,
+  WhoamiResult,
 } from '../generated/operations.js'
 export type { ChangeFeed, ChangePage, ChangesOptions, DatabaseChange } from './across/change-feed.js'
 export type { AcrossOptions, AcrossResult } from './across/query-across.js'
@@ -93,15 +94,12 @@ export type {
   WriteOptions,
 } from './database-options.js'
 export type { DatabaseDeletion, EraseResult } from './deletion.js'
-export type { TransferStatus } from './deprecated.js'
 export { createHttpTransport, type HttpTransportInit } from './http/transport.js'
-export type { AskNodes } from './jobs/ask-nodes.js'
 export type { ClientBackups, RestoreOptions } from './jobs/backups.js'
-export { type ClientJobs, jobIn } from './jobs/jobs.js'
-export { type ExportedFile, openExport } from './jobs/open-export.js'
+export type { ClientJobs } from './jobs/jobs.js'
 export type { FileSource } from './jobs/parts-of.js'
-export { type BackupOptions, type JobOptions, runJob } from './jobs/run-job.js'
-export { type ImportResult, sendImport } from './jobs/send-import.js'
+export type { BackupOptions, JobOptions } from './jobs/run-job.js'
+export type { ImportResult } from './jobs/send-import.js'
 export type { ClientKeys, ClientTokens, CreatedKey, KeyOptions, TokenOptions } from './keys.js'
 export type { DatabaseList, ListPage } from './lists.js'
 export type { MigrationRules, MigrationStatus } from './migrations/compare.js'
@@ -113,7 +111,6 @@ export type { Libp2pTransportInit } from './peer-options.js'
 export type { BatchOutcome, ExecuteResult, QueryResult, Row, StatementOutcome } from './results.js'
 export type { ClientScrub } from './scrub.js'
 export type { CreatedDatabase, CreateOptions } from './sign-up.js'
-export type { ResultOf } from './spelling.js'
 export { type SqlFragment, type SqlInterpolation, sql } from './sql.js'
 export type { SqlInput, SqlInputArgs } from './sql-values.js'
 export type { StatementInput } from './statements.js'

@@ -1,16 +1,15 @@
-import { checkDatabaseName, DbClusterError, type KeyInfo as NodeKeyInfo } from '@dbcluster/protocol/client'
+import { checkDatabaseName, DbClusterError } from '@dbcluster/protocol/client'
 import type { KeyInfo, TokenInfo } from '../generated/operations.js'
 import { CALL_OPTIONS, type Caller, type CallOptions } from './caller.js'
 import { checkCredentialOptions, type OptionNames } from './check-options.js'
 import { type OptionsOf, optionNames } from './options.js'
 import { randomId } from './random-id.js'
-import { withCamelCase } from './spelling.js'
 
 /** Settings of a new API key. `undefined` is refused as its `database`, because the key would open all. */
 export interface KeyOptions extends OptionsOf<'createKey'> {}
 
 /** A new API key. */
-export interface CreatedKey extends NodeKeyInfo {
+export interface CreatedKey extends KeyInfo {
   /** `dbc_<id>_<secret>`. Store it now: the nodes have only its hash. */
   readonly key: string
 }
@@ -25,7 +24,7 @@ const APP_HINT: OptionNames = { 'createClient({ app })': 'app' }
 /** The API keys of an app. All methods need an `admin` key for the whole app. */
 export interface ClientKeys {
   /** Makes a key. Its secret does not leave this process. @throws DbClusterError `DATABASE_NOT_FOUND`, `QUOTA_EXCEEDED` */
-  create(options?: KeyOptions & CallOptions): Promise<CreatedKey & KeyInfo>
+  create(options?: KeyOptions & CallOptions): Promise<CreatedKey>
   /** The keys of the app, also revoked ones; with `database`, those that name it. */
   list(options?: KeyFilter): Promise<readonly KeyInfo[]>
   /** Ends a key and its tokens for good. @param id its id, or the whole key @throws DbClusterError `KEY_NOT_FOUND` */
@@ -72,7 +71,7 @@ export const createKeys = (caller: Caller): ClientKeys => ({
       })
     const { hash, keyOf } = await createKeySecret()
     const { key } = await caller.send({ op: 'createKey', hash, scope: 'write' }, options)
-    return withCamelCase({ ...key, key: keyOf(key.id) })
+    return { ...key, key: keyOf(key.id) }
   },
   list: async (options) => (await caller.send({ op: 'listKeys' }, options, APP_HINT)).keys,
   revoke: async (given, options) => {

@@ -1,5 +1,5 @@
 import { checkDatabaseName, DbClusterError, OPERATION_FIELDS, timeLimitMs } from '@dbcluster/protocol/client'
-import type { KeyInfo, SettingsChange } from '../generated/operations.js'
+import type { SettingsChange } from '../generated/operations.js'
 import { CALL_OPTIONS, type Caller, type CallOptions, callOptionsOf } from './caller.js'
 import { checkCredentialOptions, checkOptions, type OptionNames } from './check-options.js'
 import { Database } from './database.js'
@@ -8,7 +8,7 @@ import { timeOf } from './moment.js'
 import { fieldsFrom, type OptionsOf, optionNames } from './options.js'
 import { randomId } from './random-id.js'
 import { worthAnotherAttempt } from './retry.js'
-import { toNodeSettings, withCamelCase } from './spelling.js'
+import { toCamelCase, toNodeSettings } from './spelling.js'
 
 /** Settings of `client.databases.create`. `timeoutMs` covers all retries, and is 60 s by default. */
 export interface CreateOptions extends OptionsOf<'create'>, CallOptions {
@@ -33,7 +33,7 @@ export interface CreatedDatabase {
   /** False: an earlier call with the same `owner` and arguments has made it. Its rows, labels and settings are left as they are. */
   readonly created: boolean
   /** The new key, if one was asked for. */
-  readonly key?: CreatedKey & KeyInfo
+  readonly key?: CreatedKey
 }
 
 /** Between two rounds of the transport's own retries. */
@@ -71,7 +71,7 @@ export const signUp = async (caller: Caller, name: string, options: CreateOption
         timeoutMs: Math.min(leftMs, timeLimitMs('create')),
       })
       const made = secret &&
-        result.key && { key: withCamelCase<CreatedKey & KeyInfo>({ ...result.key, key: secret.keyOf(result.key.id) }) }
+        result.key && { key: toCamelCase<CreatedKey>({ ...result.key, key: secret.keyOf(result.key.id) }) }
       return { database: new Database(name, caller), created: result.created, ...made }
     } catch (thrown) {
       // A transport reports an earlier attempt's unknown outcome, with the last error as its cause.

@@ -45,11 +45,6 @@ export interface Transport {
   connect(): Promise<void>
   /** @throws DbClusterError with the code that the node gave, or `NODE_UNREACHABLE`, `TIMEOUT`, `OUTCOME_UNKNOWN`, `CANCELLED` */
   call<O extends OperationName>(operation: OperationOf<O>, options: TransportCallOptions): Promise<TransportAnswer<O>>
-  /** @deprecated No longer called. */
-  answerNow?<O extends OperationName>(
-    operation: OperationOf<O>,
-    options: Pick<TransportCallOptions, 'credential'>,
-  ): Promise<TransportAnswer<O> | undefined> | undefined
   /** Never waits. */
   status(): TransportStatus
   /** Idempotent; calls under way end with `CANCELLED`. */

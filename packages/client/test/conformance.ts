@@ -190,10 +190,10 @@ export const describeConformance = (name: string, makeClient: () => Promise<Clie
     test('status and network tell who is there', async () => {
       const status = await db.status()
       expect(status).toMatchObject({ database, status: 'active' })
-      expect(status.replicas.length).toBe(status.replication_factor)
+      expect(status.replicas.length).toBe(status.replicationFactor)
       const { nodes } = await client.network.status()
-      expect(nodes.map((node) => node.peer_id)).toEqual(
-        expect.arrayContaining(status.replicas.map((replica) => replica.peer_id)),
+      expect(nodes.map((node) => node.peerId)).toEqual(
+        expect.arrayContaining(status.replicas.map((replica) => replica.peerId)),
       )
     })
 

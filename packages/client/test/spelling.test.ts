@@ -1,5 +1,9 @@
+import { OPERATION_FIELDS, type OperationName } from '@dbcluster/protocol/client'
 import { expect, test } from '@jest/globals'
-import { type Client, createClientOver, type ListPage, type Operation, type Transport } from '../src/index.js'
+import { checkOptions } from '../src/check-options.js'
+import { type Client, createClientOver, type Operation, type Transport } from '../src/index.js'
+import { optionNames } from '../src/options.js'
+import { toSnakeCase } from '../src/spelling.js'
 
 const TIME = '2030-01-31T00:00:00.000Z'
 
@@ -11,48 +15,49 @@ const clientThatGets = (result: object, sent: Operation[] = []): Client => {
   return createClientOver({ call } as unknown as Transport)
 }
 
-test('a result has both spellings at any depth, also in a copy and in JSON', async () => {
-  const result = { silent_nodes: [], databases: [{ replicas_up: 3, last_query: null }] }
+test('a result has only camel case, at any depth', async () => {
+  const result = { silent_nodes: [], databases: [{ replicas_up: 3, p99_ms: null }] }
   const page = await clientThatGets(result).databases.page()
-  const [first] = page.databases
-  expect([page.silentNodes, first?.replicasUp, first?.replicas_up, first?.lastQuery]).toEqual([[], 3, 3, null])
-  const databases = [{ replicas_up: 3, replicasUp: 3, last_query: null, lastQuery: null }]
-  for (const copy of [{ ...page }, JSON.parse(JSON.stringify(page))])
-    expect(copy).toEqual({ silent_nodes: [], silentNodes: [], databases })
+  expect(page).toEqual({ silentNodes: [], databases: [{ replicasUp: 3, p99Ms: null }] })
+  expect(toSnakeCase(page)).toEqual(result)
 })
 
-test.each(['maxSize', 'max_size'])('a setting that is changed as %s in a result or its copy is sent', async (name) => {
+test('settings that have passed through JSON go back unchanged, also to another database', async () => {
+  const read = { max_size: 1, read_only: false, hibernation_timeout: null, expires_at: TIME, labels: { a_b: 'c' } }
   const sent: Operation[] = []
-  const db = await clientThatGets({ max_size: 1 }, sent).database('a')
-  for (const settings of [await db.settings(), { ...(await db.settings()) }, structuredClone(await db.settings())]) {
-    await db.changeSettings(Object.assign(settings, { [name]: 2 }))
-    expect(sent.at(-1)).toEqual({ op: 'changeSettings', database: 'a', max_size: 2 })
-  }
+  const client = clientThatGets({ ...read, database: 'a' }, sent)
+  const copy = JSON.parse(JSON.stringify(await (await client.database('a')).settings()))
+  const other = await client.database('b')
+  await other.changeSettings(copy)
+  expect(sent.at(-1)).toEqual({ op: 'changeSettings', database: 'b', ...read })
+  await other.changeSettings({ ...copy, expiresAt: null })
+  expect(sent.at(-1)).toEqual({ op: 'changeSettings', database: 'b', ...read, expires_at: null })
 })
 
-test.each(['expires_at', 'expiresAt'] as const)(
-  'a copy of the settings gives another database no expiry if %s is unset or left out',
-  async (name) => {
-    const read = { max_size: 1, expires_at: TIME }
-    const settings = await (await clientThatGets(read).database('a')).settings()
-    const { [name]: _, ...rest } = settings
-    const sent: Operation[] = []
-    for (const [copy, expected] of [
-      [{ ...settings, [name]: null }, { expires_at: null }],
-      [{ ...settings, [name]: undefined }, {}],
-      [rest, {}],
-    ] as const) {
-      const { database } = await clientThatGets({ expires_at: null }, sent).databases.create('b', { settings: copy })
-      expect(sent.at(-1)).toHaveProperty('settings', { max_size: 1, ...expected })
-      await database.changeSettings(copy)
-      expect(sent.at(-1)).toEqual({ op: 'changeSettings', database: 'b', max_size: 1, ...expected })
-    }
-  },
-)
+test.each([
+  [{ max_size: 5 }, 'maxSize'],
+  [{ maxSize: 5, max_size: 5 }, 'maxSize'],
+  [{ hibernation_timeout: null }, 'hibernationTimeout'],
+  [{ expires_at: undefined }, 'expiresAt'],
+  [{ integer_arguments: true }, 'integerArguments'],
+  [{ readOnli: true }, 'readOnly'],
+])('the settings %j are refused, with the name %s', async (settings: object, meant) => {
+  const sent: Operation[] = []
+  const client = clientThatGets({}, sent)
+  const refusal = { code: 'INVALID_REQUEST', message: expect.stringContaining(`did you mean ${meant}?`) }
+  await expect(client.databases.create('a', { settings })).rejects.toMatchObject(refusal)
+  await expect((await client.database('a', { open: false })).changeSettings(settings)).rejects.toMatchObject(refusal)
+  expect(sent).toEqual([])
+})
 
-test('a page that a program of an earlier release has built still has the exported type', async () => {
-  const page: ListPage<string> = { databases: [], next_cursor: null }
-  expect(await clientThatGets(page).databases.listPage()).toMatchObject({ ...page })
+test('each option is refused in snake case, and by its name in the HTTP API', () => {
+  for (const [op, fields] of Object.entries(OPERATION_FIELDS))
+    for (const [field, { option, http = field }] of Object.entries(fields)) {
+      if (!option) continue
+      const name = option === true ? field : option
+      for (const other of [http, name.replace(/[A-Z]/g, '_$&').toLowerCase()].filter((one) => one.includes('_')))
+        expect(() => checkOptions(op, { [other]: 1 }, optionNames(op as OperationName, {}))).toThrow(`mean ${name}?`)
+    }
 })
 
 test('results that the SDK puts together have camel case too', async () => {
@@ -86,19 +91,14 @@ test.each([
     { max_size: 5, read_only: null },
   ],
   [
-    { max_size: 5, protected: false },
-    { max_size: 5, protected: false },
-  ],
-  [{ maxSize: 5, max_size: 6 }, { max_size: 5 }],
-  [
-    { maxSize: 5, readOnli: true },
-    { max_size: 5, readOnli: true },
+    { maxSize: 5, colour: true },
+    { max_size: 5, colour: true },
   ],
 ])('the settings %j are sent as %j', async (settings, expected) => {
   const sent: Operation[] = []
   const { database } = await clientThatGets({}, sent).databases.create('a', { settings })
   await database.changeSettings({ ...settings, labels: { maxSize: 'x' } })
-  expect(sent.filter(({ op }) => op !== 'settings')).toEqual([
+  expect(sent).toEqual([
     { op: 'create', database: 'a', call: expect.any(String), settings: expected },
     { op: 'changeSettings', database: 'a', ...expected, labels: { maxSize: 'x' } },
   ])

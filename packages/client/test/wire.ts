@@ -2,6 +2,7 @@ import { DbClusterError, LIMITS } from '@dbcluster/protocol/client'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import type { Client, Database } from '../src/index.js'
 import { sql } from '../src/index.js'
+import { toCamelCase } from '../src/spelling.js'
 import { Backend, gate } from './support/backend.js'
 
 /** A client whose transport ends, over a real wire, at a backend. */
@@ -176,9 +177,9 @@ export const describeWire = (
           { rowsAffected: 0 },
         ],
         [{ op: 'schema', database: 'users' }, () => db.schema(), { tables }, { tables }],
-        [{ op: 'status', database: 'users' }, () => db.status(), status, status],
+        [{ op: 'status', database: 'users' }, () => db.status(), status, toCamelCase(status)],
         [{ op: 'list' }, () => harness.client.databases.list(), { databases: ['a', 'b'] }, ['a', 'b']],
-        [{ op: 'networkStatus' }, () => harness.client.network.status(), { nodes }, { nodes }],
+        [{ op: 'networkStatus' }, () => harness.client.network.status(), { nodes }, toCamelCase({ nodes })],
         [
           { op: 'batch', database: 'users', statements: [{ sql: 'a' }, { sql: 'b', args: [1] }] },
           () => db.batch(['a', ['b', [1]]]),

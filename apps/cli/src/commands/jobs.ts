@@ -1,4 +1,4 @@
-import { jobIn } from '@dbcluster/client'
+import { jobIn } from '@dbcluster/client/internal'
 import {
   DbClusterError,
   internalName,

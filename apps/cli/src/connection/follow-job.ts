@@ -1,4 +1,5 @@
-import { type OperationOf, runJob } from '@dbcluster/client'
+import type { OperationOf } from '@dbcluster/client'
+import { type AskNodes, runJob } from '@dbcluster/client/internal'
 import type { JobKind, TransferStatus } from '@dbcluster/protocol'
 import { printNotes } from '../terminal/import-report.js'
 import { ProgressLine } from '../terminal/progress-line.js'
@@ -37,7 +38,7 @@ export const showJob = async (
 
 /** Sends the steps of `runJob` through `ask`, which takes no signal. */
 export const stepsOver =
-  (ask: AskNetwork, app: string): Parameters<typeof runJob>[0] =>
+  (ask: AskNetwork, app: string): AskNodes =>
   async (step, signal) => {
     signal?.throwIfAborted()
     return ask(step, app)

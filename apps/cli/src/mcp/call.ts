@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto'
-import { type OperationOf, runJob, type Transport } from '@dbcluster/client'
+import type { OperationOf, Transport } from '@dbcluster/client'
+import { runJob } from '@dbcluster/client/internal'
 import {
   type JobKind,
   type OperationName,

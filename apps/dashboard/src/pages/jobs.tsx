@@ -58,7 +58,7 @@ export const JobsPage = (): JSX.Element => {
                     { label: 'State', cell: (job) => <State of={job} /> },
                     { label: 'Job', cell: ({ kind, source }) => `${KIND_NAMES[kind]}${source ? ` of ${source}` : ''}` },
                     { label: 'Reason', kind: 'grow wide', cell: ({ error }) => error && asSentence(error.message) },
-                    { label: 'Started', kind: 'number wide', cell: ({ started_at }) => <Age time={started_at} /> },
+                    { label: 'Started', kind: 'number wide', cell: ({ startedAt }) => <Age time={startedAt} /> },
                     { label: 'Actions', kind: 'bare number last', cell: cancel },
                   ]}
                 />

@@ -1,4 +1,4 @@
-import type { KeyInfo } from '@dbcluster/protocol/client'
+import type { KeyInfo } from '@dbcluster/client'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { formatTime } from '../format.js'
@@ -16,14 +16,12 @@ import { CreateKeyDialog } from './create-key.js'
 
 const PAGE_SIZE = 50
 
-const isExpired = ({ expires_at }: KeyInfo): boolean => expires_at !== null && Date.parse(expires_at) <= Date.now()
+const isExpired = ({ expiresAt }: KeyInfo): boolean => expiresAt !== null && Date.parse(expiresAt) <= Date.now()
 const isOver = (key: KeyInfo): boolean => key.revoked || isExpired(key)
 
 /** Keys that work come first, and among them the newest. */
 const inOrder = (keys: readonly KeyInfo[]): readonly KeyInfo[] =>
-  keys.toSorted(
-    (a, b) => Number(isOver(a)) - Number(isOver(b)) || (b.created_at ?? '').localeCompare(a.created_at ?? ''),
-  )
+  keys.toSorted((a, b) => Number(isOver(a)) - Number(isOver(b)) || (b.createdAt ?? '').localeCompare(a.createdAt ?? ''))
 
 /** Each word must be in the name, the id, the app, the scope or the databases. A whole key is found by its id. */
 const search = (keys: readonly KeyInfo[], text: string): readonly KeyInfo[] => {
@@ -174,21 +172,21 @@ const COLUMNS: readonly Column<KeyInfo>[] = [
   {
     label: 'Databases',
     kind: 'grow cut',
-    cell: ({ database, databases, may_create }) =>
+    cell: ({ database, databases, mayCreate }) =>
       database === undefined
-        ? `${databases === null ? 'all' : databases.join(', ') || 'none'}${may_create ? '' : '; creates none'}`
+        ? `${databases === null ? 'all' : databases.join(', ') || 'none'}${mayCreate ? '' : '; creates none'}`
         : `${database}; ends with it`,
   },
   {
     label: 'Expires',
-    cell: ({ expires_at }) => (expires_at === null ? <span class="dim">never</span> : formatTime(expires_at)),
+    cell: ({ expiresAt }) => (expiresAt === null ? <span class="dim">never</span> : formatTime(expiresAt)),
   },
   {
     label: 'Created',
-    cell: ({ created_at, created_by }) => (
+    cell: ({ createdAt, createdBy }) => (
       <>
-        <Age time={created_at} />
-        {created_by && <small>by {created_by}</small>}
+        <Age time={createdAt} />
+        {createdBy && <small>by {createdBy}</small>}
       </>
     ),
   },

@@ -20,7 +20,7 @@ export const DatabaseLink = ({ to, tab }: { readonly to: DatabaseRef; readonly t
 
 /** What operators call a node. One of an old release has only its peer id. */
 export const nodeName = (peerId: string, nodes: readonly NodeStatus[] = []): string =>
-  nodes.find(({ peer_id }) => peer_id === peerId)?.name || `…${peerId.slice(-6)}`
+  nodes.find((node) => node.peerId === peerId)?.name || `…${peerId.slice(-6)}`
 
 /** By name, with `node10` after `node9`. */
 export const inOrder = (nodes: readonly NodeStatus[]): readonly NodeStatus[] =>

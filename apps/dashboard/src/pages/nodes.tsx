@@ -30,12 +30,12 @@ export const NodesPage = (): JSX.Element => {
   }
   const undo = (node: NodeStatus): void =>
     undoing.run(async () => {
-      await session.operate({ op: 'drainNode', peerId: node.peer_id, on: false })
+      await session.operate({ op: 'drainNode', peerId: node.peerId, on: false })
       toast(`${nameOf(node)} takes replicas again`)
       status.reload()
     })
   const measured = (node: NodeStatus): NodeCapacity | undefined =>
-    capacity.value?.nodes.find(({ peer_id }) => peer_id === node.peer_id)
+    capacity.value?.nodes.find(({ peer_id }) => peer_id === node.peerId)
   const button = (node: NodeStatus): JSX.Element => {
     const [text, onClick] =
       node.health === 'unhealthy'
@@ -68,7 +68,7 @@ export const NodesPage = (): JSX.Element => {
               <Table
                 label="Nodes"
                 rows={inOrder(nodes)}
-                keyOf={({ peer_id }) => peer_id}
+                keyOf={({ peerId }) => peerId}
                 columns={[...columnsWith(measured), { label: 'Actions', kind: 'bare number last', cell: button }]}
               />
             </div>
@@ -98,14 +98,14 @@ const Repairs = ({
   </Notice>
 )
 
-const nameOf = (node: NodeStatus): string => nodeName(node.peer_id, [node])
+const nameOf = (node: NodeStatus): string => nodeName(node.peerId, [node])
 
 const columnsWith = (measured: (node: NodeStatus) => NodeCapacity | undefined): readonly Column<NodeStatus>[] => [
   {
     label: 'Node',
     cell: (node) => (
       <>
-        <strong title={node.peer_id}>{nameOf(node)}</strong>
+        <strong title={node.peerId}>{nameOf(node)}</strong>
         <small>{node.zone === undefined ? node.address : `${node.address}, zone ${node.zone}`}</small>
       </>
     ),
@@ -115,13 +115,13 @@ const columnsWith = (measured: (node: NodeStatus) => NodeCapacity | undefined): 
     cell: (node) => (
       <>
         <NodeBadge node={node} />
-        {node.disk_low && <small>disk nearly full</small>}
+        {node.diskLow && <small>disk nearly full</small>}
         {node.health === 'healthy' && node.balancer && (
           <small>{node.balancer === 'off' ? 'balancer off' : 'balancing'}</small>
         )}
-        {node.health !== 'healthy' && node.last_seen !== null && (
+        {node.health !== 'healthy' && node.lastSeen !== null && (
           <small>
-            seen <Age time={node.last_seen} />
+            seen <Age time={node.lastSeen} />
           </small>
         )}
       </>
@@ -132,10 +132,10 @@ const columnsWith = (measured: (node: NodeStatus) => NodeCapacity | undefined): 
     kind: 'number',
     cell: (node) => {
       const { replicas = node.databases, awake = node.awake } = measured(node) ?? {}
-      const places = node.max_awake === undefined ? '' : ` of ${formatNumber(node.max_awake)}`
+      const places = node.maxAwake === undefined ? '' : ` of ${formatNumber(node.maxAwake)}`
       return (
         <>
-          {formatNumber(replicas)} <span class="dim">of {formatNumber(node.max_databases)}</span>
+          {formatNumber(replicas)} <span class="dim">of {formatNumber(node.maxDatabases)}</span>
           {awake !== undefined && (
             <small>
               {formatNumber(awake)}
@@ -155,7 +155,7 @@ const columnsWith = (measured: (node: NodeStatus) => NodeCapacity | undefined): 
     cell: (node) => (
       <>
         {node.version ?? UNKNOWN}
-        <small>rqlite {node.rqlite_version || UNKNOWN}</small>
+        <small>rqlite {node.rqliteVersion || UNKNOWN}</small>
       </>
     ),
   },
@@ -169,7 +169,7 @@ interface NodeDialogProps {
 const DrainDialog = ({ node, onClose }: NodeDialogProps): JSX.Element => {
   const session = useSession()
   const drain = async (): Promise<void> => {
-    const { databases } = await session.operate({ op: 'drainNode', peerId: node.peer_id, on: true })
+    const { databases } = await session.operate({ op: 'drainNode', peerId: node.peerId, on: true })
     toast(`${nameOf(node)} is being drained: ${formatCount(databases, 'replica')} to move`)
     onClose()
   }
@@ -190,7 +190,7 @@ const DrainDialog = ({ node, onClose }: NodeDialogProps): JSX.Element => {
 const ForgetDialog = ({ node, onClose }: NodeDialogProps): JSX.Element => {
   const session = useSession()
   const forget = async (): Promise<void> => {
-    const { members } = await session.operate({ op: 'forgetNode', peerId: node.peer_id })
+    const { members } = await session.operate({ op: 'forgetNode', peerId: node.peerId })
     toast(`${nameOf(node)} is forgotten; the network has ${formatCount(members, 'node')}`)
     onClose()
   }

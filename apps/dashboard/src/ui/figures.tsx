@@ -1,4 +1,4 @@
-import type { DatabaseStatus, TransferStatus } from '@dbcluster/client'
+import type { DatabaseStatus, JobStatus } from '@dbcluster/client'
 import type { ComponentChildren, JSX } from 'preact'
 import { formatAge, formatBytes, formatTime, UNKNOWN } from '../format.js'
 import { Icon, type IconName } from './icons.js'
@@ -31,15 +31,15 @@ const STATUSES: Readonly<Record<DatabaseStatus, readonly [Tone, string]>> = {
 export const DatabaseBadges = ({
   of,
 }: {
-  readonly of: { readonly status: DatabaseStatus; readonly replicas_up: number; readonly replication_factor: number }
+  readonly of: { readonly status: DatabaseStatus; readonly replicasUp: number; readonly replicationFactor: number }
 }): JSX.Element => {
   const [tone, word] = STATUSES[of.status]
   return (
     <span class="badges">
       <Badge tone={tone}>{word}</Badge>
-      {of.replicas_up < of.replication_factor && tone !== 'waiting' && (
+      {of.replicasUp < of.replicationFactor && tone !== 'waiting' && (
         <Badge tone="warning">
-          {of.replicas_up} of {of.replication_factor} replicas
+          {of.replicasUp} of {of.replicationFactor} replicas
         </Badge>
       )}
     </span>
@@ -78,7 +78,7 @@ export const Age = ({ time }: { readonly time: string | null }): JSX.Element =>
     </time>
   )
 
-const PHASES: Readonly<Record<TransferStatus['phase'], string>> = {
+const PHASES: Readonly<Record<JobStatus['phase'], string>> = {
   copying: 'Copying the database',
   writing: 'Writing the file',
   ready: 'Downloading',
@@ -96,7 +96,7 @@ const PHASES: Readonly<Record<TransferStatus['phase'], string>> = {
 export const Progress = ({
   of,
 }: {
-  readonly of: Pick<TransferStatus, 'phase' | 'bytes' | 'progress'> | undefined
+  readonly of: Pick<JobStatus, 'phase' | 'bytes' | 'progress'> | undefined
 }): JSX.Element => (
   <div class="progress">
     <span role="status">

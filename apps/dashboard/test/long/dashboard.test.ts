@@ -285,15 +285,15 @@ withChromium('the dashboard over real nodes', () => {
     await tab.shows('cannot be "lots"')
     await tab.check('settings-form')
     await tab.fill('Size limit', '10MiB')
-    await database.changeSettings({ hibernation_timeout: '5m' })
+    await database.changeSettings({ hibernationTimeout: '5m' })
     await tab.button('Save').click()
     await tab.shows('The settings are saved')
     await tab.shows(HTML)
     expect(await tab.page.locator('img, b').count()).toBe(0)
     await tab.check('settings')
     expect(await database.settings()).toMatchObject({
-      hibernation_timeout: '5m',
-      max_size: 10 * 1024 ** 2,
+      hibernationTimeout: '5m',
+      maxSize: 10 * 1024 ** 2,
       protected: true,
       labels: { plan: 'pro', note: HTML },
     })
@@ -488,7 +488,7 @@ withChromium('the dashboard over real nodes', () => {
 
   test('an operator moves a replica, and an app has no button for that', async () => {
     const notes = await client.database('notes')
-    const holders = async (): Promise<string[]> => (await notes.status()).replicas.map(({ peer_id }) => peer_id)
+    const holders = async (): Promise<string[]> => (await notes.status()).replicas.map(({ peerId }) => peerId)
     const before = await holders()
     const own = await openTab(`${url}/#/databases/demo/notes`, cluster.key)
     await own.shows('On disk')
@@ -523,16 +523,14 @@ withChromium('the dashboard over real nodes', () => {
     await tab.check('plan')
 
     const { replicas } = await (await client.database('notes')).status()
-    const holder = replicas[0]?.peer_id ?? ''
+    const holder = replicas[0]?.peerId ?? ''
     await tab.go('#/nodes')
     const row = tab.page.locator('tr', { has: tab.page.getByTitle(holder) })
     await row.getByRole('button', { name: 'Drain' }).click()
     await tab.button('Drain').click()
     await row.getByText('Drained').waitFor()
     await tab.check('drained')
-    expect((await (await client.database('notes')).status()).replicas.map(({ peer_id }) => peer_id)).not.toContain(
-      holder,
-    )
+    expect((await (await client.database('notes')).status()).replicas.map(({ peerId }) => peerId)).not.toContain(holder)
     await row.getByRole('button', { name: 'Undo drain' }).click()
     await row.getByText('Up', { exact: true }).waitFor()
   })
@@ -540,7 +538,7 @@ withChromium('the dashboard over real nodes', () => {
   test('when a node is killed, its own page says so, and the overview reports it and shows its replicas move', async () => {
     const { replicas } = await (await client.database('notes')).status()
     const victim = cluster.nodes.find(
-      ({ index, peerId }) => index > 0 && replicas.some(({ peer_id }) => peer_id === peerId),
+      ({ index, peerId }) => index > 0 && replicas.some((replica) => replica.peerId === peerId),
     )
     const tab = await openTab(operator.link)
     const own = await openTab(`${victim?.url}/#/databases/demo/notes/sql`, cluster.key)

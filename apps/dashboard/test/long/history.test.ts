@@ -129,7 +129,7 @@ withChromium('the history and branches in the dashboard, over real nodes', () =>
     await tab.fill('Expires', '')
     await tab.button('Save').click()
     await tab.shows('The settings are saved')
-    expect(await (await client.database('pr-17')).settings()).toMatchObject({ expires_at: null })
+    expect(await (await client.database('pr-17')).settings()).toMatchObject({ expiresAt: null })
   })
 
   test('the DELETE is undone in place after the name is typed', async () => {
@@ -171,7 +171,7 @@ withChromium('the history and branches in the dashboard, over real nodes', () =>
     await tab.shows('acme is created')
     expect(await ordersOf('acme')).toBe(await ordersOf('shop'))
     const settings = await (await client.database('acme')).settings()
-    expect(settings).toMatchObject({ max_size: 2 ** 20, labels: { plan: 'pro' } })
+    expect(settings).toMatchObject({ maxSize: 2 ** 20, labels: { plan: 'pro' } })
   })
 
   test('an operator sees the jobs and why one failed, and stops an import', async () => {

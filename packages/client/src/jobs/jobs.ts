@@ -3,11 +3,12 @@ import {
   decisiveJob,
   isJobActive,
   type JobFilter,
+  type JobInfo as NodeJobInfo,
   type OperationResults,
 } from '@dbcluster/protocol/client'
 import type { JobInfo, JobList } from '../../generated/operations.js'
 import { type Caller, type CallOptions, callOptionsOf } from '../caller.js'
-import { withCamelCase } from '../spelling.js'
+import { toCamelCase } from '../spelling.js'
 
 /** Manages an app's jobs: exports, imports, backups, checks, restores, branches, promotions and purges. A job stays listed for a day after it ends. */
 export interface ClientJobs {
@@ -21,25 +22,24 @@ export interface ClientJobs {
 
 /** The part of a client that works with jobs. */
 export const createJobs = (caller: Caller): ClientJobs => {
-  const list = async (filter?: JobFilter, options?: CallOptions): Promise<JobList> =>
-    caller.sendAsIs({ ...filter, op: 'jobs' }, options)
-  const get: ClientJobs['get'] = async (job, options) => jobIn(await list({ job }, options), job)
+  const find = async (job: string, options?: CallOptions) =>
+    jobIn((await caller.call<'jobs'>({ op: 'jobs', job }, options)).result, job)
   return {
-    list,
-    get,
+    list: (filter, options) => caller.sendAsIs({ ...filter, op: 'jobs' }, options),
+    get: async (job, options) => toCamelCase(await find(job, options)),
     cancel: async (job, options = {}) => {
-      const found = await get(job, options)
+      const found = await find(job, options)
       if (isJobActive(found))
         await caller.call({ op: 'endTransfer', transfer: found.status.transfer }, callOptionsOf(options))
-      return get(job, options)
+      return toCamelCase(await find(job, options))
     },
   }
 }
 
 /** Extracts the job from the response to a lookup by id. @throws DbClusterError `TRANSFER_NOT_FOUND`, `NODE_UNREACHABLE` */
-export const jobIn = ({ jobs, unreachable }: OperationResults['jobs'], job: string): JobInfo => {
+export const jobIn = ({ jobs, unreachable }: OperationResults['jobs'], job: string): NodeJobInfo => {
   const found = decisiveJob(jobs)
-  if (found !== undefined) return withCamelCase(found)
+  if (found !== undefined) return found
   const code = unreachable.length > 0 ? 'NODE_UNREACHABLE' : 'TRANSFER_NOT_FOUND'
   throw new DbClusterError(code, `no node that answers has the job ${job}`, {
     hint: '`dbcluster jobs` lists those of the last day',

@@ -1,10 +1,8 @@
 import { LIMITS } from '@dbcluster/protocol/client'
 import type { JobStatus } from '../../generated/operations.js'
-import { checkOptions, type OptionNames } from '../check-options.js'
-import { withCamelCase } from '../spelling.js'
 import type { OperationOf } from '../transport.js'
 import type { AskNodes } from './ask-nodes.js'
-import { beginJob } from './run-job.js'
+import { beginJob, type NodeJobStatus } from './run-job.js'
 
 /** How many parts the client requests in advance, so that network latency does not slow the download. */
 const PARTS_AHEAD = 4
@@ -17,15 +15,12 @@ export interface ExportedFile {
 }
 
 /** Options to watch or cancel an export. */
-export interface OpenExportOptions {
+export interface OpenExportOptions<Status = JobStatus> {
   /** Called at each phase, and about once a second. The last call reports the phase `ready` and the size of the file. */
-  readonly onProgress?: ((status: JobStatus) => void) | undefined
+  readonly onProgress?: ((status: Status) => void) | undefined
   /** Cancels the export, even while its file is being downloaded. */
   readonly signal?: AbortSignal | undefined
 }
-
-/** The keys of {@link OpenExportOptions}, used to reject unknown options. */
-export const OPEN_EXPORT_OPTIONS: OptionNames<OpenExportOptions> = { onProgress: '', signal: '' }
 
 /**
  * Asks the nodes to write a database into a file, and opens the complete file.
@@ -34,10 +29,8 @@ export const OPEN_EXPORT_OPTIONS: OptionNames<OpenExportOptions> = { onProgress:
 export const openExport = async (
   ask: AskNodes,
   operation: OperationOf<'export'>,
-  options: OpenExportOptions = {},
+  { onProgress, signal }: OpenExportOptions<NodeJobStatus>,
 ): Promise<ExportedFile> => {
-  checkOptions('openExport', options, OPEN_EXPORT_OPTIONS)
-  const { onProgress, signal } = options
   let status = await beginJob(ask, operation, { signal })
   const { transfer } = status
   const read = async (at: number): Promise<Uint8Array> =>
@@ -46,10 +39,10 @@ export const openExport = async (
   const end = (): void => void ask<'endTransfer'>({ op: 'endTransfer', transfer }).catch(() => undefined)
   try {
     while (status.bytes === null) {
-      onProgress?.(withCamelCase(status))
+      onProgress?.(status)
       status = await ask<'transfer'>({ op: 'transfer', transfer }, signal)
     }
-    onProgress?.(withCamelCase(status))
+    onProgress?.(status)
   } catch (error) {
     end()
     throw error

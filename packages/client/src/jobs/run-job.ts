@@ -13,16 +13,19 @@ import type { Caller, CallOptions } from '../caller.js'
 import { checkOptions, type OptionNames } from '../check-options.js'
 import { fieldsFrom, optionNames } from '../options.js'
 import { randomId } from '../random-id.js'
-import { withCamelCase } from '../spelling.js'
+import { toCamelCase } from '../spelling.js'
 import type { OperationOf } from '../transport.js'
 import type { AskNodes } from './ask-nodes.js'
 
+/** The status of a job, as the nodes spell it. */
+export type NodeJobStatus = OperationResults[JobKind]
+
 /** Options to identify, watch or cancel a job. A job has no timeout. */
-export interface JobOptions {
+export interface JobOptions<Status = JobStatus> {
   /** The job's id: 32 random hex digits. A call with the id of an earlier job gets that job's outcome. @default a new one */
   readonly job?: string | undefined
   /** Called with the job's status about once a second. */
-  readonly onProgress?: ((status: JobStatus) => void) | undefined
+  readonly onProgress?: ((status: Status) => void) | undefined
   /** A signal that cancels the job. If the job can no longer be cancelled, it finishes and its result is returned as usual. */
   readonly signal?: AbortSignal | undefined
 }
@@ -54,12 +57,13 @@ export const follow = async (
 ): Promise<JobStatus> => {
   checkOptions(operation.op, options, optionNames(operation.op, BACKUP_OPTIONS))
   const { requestId, job, onProgress, signal } = options
-  return runJob(
-    caller.steps(requestId),
-    { ...operation, ...fieldsFrom(operation.op, options) },
-    { job, onProgress, signal },
-  )
+  const whole = { ...operation, ...fieldsFrom(operation.op, options) }
+  return toCamelCase(await runJob(caller.steps(requestId), whole, { job, onProgress: reportTo(onProgress), signal }))
 }
+
+/** Passes each status from the nodes to the `onProgress` of an SDK method. */
+export const reportTo = (onProgress: JobOptions['onProgress']): JobOptions<NodeJobStatus>['onProgress'] =>
+  onProgress && ((status) => onProgress(toCamelCase(status)))
 
 /**
  * Begins a job, and waits until it is done. A call starts at most one job, even if responses are lost.
@@ -68,9 +72,8 @@ export const follow = async (
 export const runJob = async (
   ask: AskNodes,
   operation: OperationOf<JobKind>,
-  { send, ...options }: JobOptions & { readonly send?: SendFile } = {},
-): Promise<JobStatus> => {
-  checkOptions('runJob', options, JOB_OPTIONS)
+  { send, ...options }: JobOptions<NodeJobStatus> & { readonly send?: SendFile } = {},
+): Promise<NodeJobStatus> => {
   const { signal, onProgress } = options
   let status = await beginJob(ask, operation, options)
   const { transfer, job } = status
@@ -83,11 +86,11 @@ export const runJob = async (
         mayComplete = true
       })
     while (status.phase !== 'done') {
-      if (status.phase !== 'receiving') onProgress?.(withCamelCase(status))
+      if (status.phase !== 'receiving') onProgress?.(status)
       status = await ask<'transfer'>({ op: 'transfer', transfer }, signal)
     }
     void end()
-    return withCamelCase(status)
+    return status
   } catch (error) {
     const ended = end()
     const { code, details } = error as DbClusterError
@@ -97,7 +100,7 @@ export const runJob = async (
     if (!mayComplete || isJobFailure({ details }) || isUnmarkedFailure) throw error
     await ended
     const last = job === undefined ? undefined : await lookUp(ask, { job, transfer }, error)
-    if (last?.phase === 'done') return withCamelCase(last)
+    if (last?.phase === 'done') return last
     throw unknownOutcome(operation, job, error)
   }
 }
@@ -109,8 +112,8 @@ export const runJob = async (
 export const beginJob = async (
   ask: AskNodes,
   operation: OperationOf<JobKind>,
-  { job: given = operation.job, signal }: JobOptions,
-): Promise<OperationResults[JobKind]> => {
+  { job: given = operation.job, signal }: Omit<JobOptions, 'onProgress'>,
+): Promise<NodeJobStatus> => {
   const job = given ?? randomId()
   try {
     return await ask<JobKind>(
@@ -140,7 +143,7 @@ const lookUp = async (
   ask: AskNodes,
   { job, transfer }: { readonly job: string; readonly transfer?: string },
   last: unknown,
-): Promise<OperationResults[JobKind] | undefined> => {
+): Promise<NodeJobStatus | undefined> => {
   const list = await ask<'jobs'>({ op: 'jobs', job }).catch(() => undefined)
   const known = decisiveJob(list?.jobs ?? [])
   // `runJob` cancels the job after a failed request. In that case `CANCELLED` would hide the real cause, so `last` is thrown instead.

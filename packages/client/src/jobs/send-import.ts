@@ -1,11 +1,10 @@
 import { LIMITS } from '@dbcluster/protocol/client'
 import type { JobStatus } from '../../generated/operations.js'
-import { checkOptions, type OptionNames } from '../check-options.js'
-import { withCamelCase } from '../spelling.js'
+import type { OptionNames } from '../check-options.js'
 import type { OperationOf } from '../transport.js'
 import type { AskNodes } from './ask-nodes.js'
 import { type FileSource, partsOf, sizeOf } from './parts-of.js'
-import { JOB_OPTIONS, type JobOptions, runJob } from './run-job.js'
+import { JOB_OPTIONS, type JobOptions, type NodeJobStatus, runJob } from './run-job.js'
 
 /** How many parts of a file the client uploads at once. The number is small, because the node buffers these parts in memory. */
 const PARTS_AT_ONCE = 2
@@ -13,18 +12,18 @@ const PARTS_AT_ONCE = 2
 const KEEP_ALIVE_MS = 20_000
 
 /** Options to send, watch or cancel an import. */
-export interface SendImportOptions extends JobOptions {
+export interface SendImportOptions<Status = JobStatus> extends JobOptions<Status> {
   /** The file's size, for sources of unknown length such as streams. With it, the node can check its disk space before the upload begins. */
   readonly bytes?: number | undefined
   /** Called at each phase of the import, and about once a second. During the upload, `status.bytes` is the number of bytes received so far. */
-  readonly onProgress?: ((status: JobStatus) => void) | undefined
+  readonly onProgress?: ((status: Status) => void) | undefined
 }
 
 /** The keys of {@link SendImportOptions}, used to reject unknown options. */
 export const SEND_IMPORT_OPTIONS: OptionNames<SendImportOptions> = { ...JOB_OPTIONS, bytes: '' }
 
 /** The result of an import. */
-export interface ImportResult extends Pick<JobStatus, 'leftOut' | 'left_out' | 'orphans' | 'notes' | 'isBehind'> {
+export interface ImportResult extends Pick<JobStatus, 'leftOut' | 'orphans' | 'notes' | 'isBehind'> {
   readonly tables: number
   readonly rows: number
 }
@@ -33,9 +32,8 @@ export interface ImportResult extends Pick<JobStatus, 'leftOut' | 'left_out' | '
 export const sendImport = async (
   ask: AskNodes,
   operation: OperationOf<'import'>,
-  { source, ...options }: SendImportOptions & { readonly source: FileSource },
-): Promise<ImportResult> => {
-  checkOptions('sendImport', options, SEND_IMPORT_OPTIONS)
+  { source, ...options }: SendImportOptions<NodeJobStatus> & { readonly source: FileSource },
+): Promise<Pick<NodeJobStatus, 'tables' | 'rows' | 'left_out' | 'orphans' | 'notes' | 'is_behind'>> => {
   const { bytes = sizeOf(source), job, onProgress, signal } = options
   const send = (transfer: string, onLastPart: () => void): Promise<void> =>
     sendParts(partsOf(source, keepAlive(ask, transfer)), async (at, part) => {
@@ -50,14 +48,14 @@ export const sendImport = async (
     { job, onProgress, signal, send },
   )
   const { tables = 0, rows = 0, left_out, orphans, notes, is_behind } = done
-  return withCamelCase({
+  return {
     tables,
     rows,
     ...(left_out && { left_out }),
     ...(orphans && { orphans }),
     ...(is_behind && { is_behind }),
     ...(notes && { notes }),
-  })
+  }
 }
 
 const keepAlive = (ask: AskNodes, transfer: string): (() => void) => {

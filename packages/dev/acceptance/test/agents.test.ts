@@ -225,7 +225,7 @@ test("after another customer has taken a deleted name, nobody takes the earlier 
   expect((await brancher.call('branch', { database: branch.name })).error.message).toContain('was deleted')
   const read = await brancher.call('query', { database: 'acme', sql: ALL })
   expect([read.branch, read.untrusted_data.rows.flat()]).toEqual([undefined, [1, 2, 3, 4]])
-  const past = await brancher.call('branch', { database: 'acme', at: backup?.taken_at })
+  const past = await brancher.call('branch', { database: 'acme', at: backup?.takenAt })
   expect(past).toMatchObject({ error: { message: expect.stringContaining('was deleted') } })
   const promoted = await (await connect('--mode', 'full')).call('promote', { database: branch.name, as: 'acme' })
   expect([promoted.error?.code, await rowsAt(cluster, 0, 'acme')]).toEqual(['CONFLICT', [1, 2, 3, 4]])
@@ -237,7 +237,7 @@ test("after another customer has taken a deleted name, nobody takes the earlier 
   expect(stderr).toContain('an earlier database named acme')
   const refusal = { code: 'CONFLICT', message: expect.stringContaining('an earlier database named acme') }
   await expect((await client.database(branch.name)).promote('acme', { force: true })).rejects.toMatchObject(refusal)
-  await expect(client.backups.restore('acme', { at: backup?.taken_at, replace: true })).rejects.toMatchObject(refusal)
+  await expect(client.backups.restore('acme', { at: backup?.takenAt, replace: true })).rejects.toMatchObject(refusal)
   expect(await rowsAt(cluster, 0, 'acme')).toEqual([1, 2, 3, 4])
 })
 

@@ -1,5 +1,6 @@
 import type { Readable } from 'node:stream'
-import { type AskNodes, type OperationOf, openExport, sendImport } from '@dbcluster/client'
+import type { OperationOf } from '@dbcluster/client'
+import { type AskNodes, openExport, sendImport } from '@dbcluster/client/internal'
 import { DbClusterError, type ExportFormat } from '@dbcluster/protocol'
 import { Type } from '@sinclair/typebox'
 import { DECLARED } from '../../generated/operations.js'
@@ -91,9 +92,7 @@ export const FILE_ENDPOINTS: readonly FileEndpoint[] = [
       const length = headers.get('content-length')
       const bytes = length === null ? undefined : Number(length)
       const imported = await sendImport(call, operation, { source: chunksOf(openBody()), bytes, signal })
-      // The SDK adds names in camel case.
-      const output = Object.fromEntries(Object.entries(imported).filter(([field]) => field in IMPORT_FIELDS))
-      return { status: 200, headers: { 'content-type': JSON_TYPE }, body: writeBody(output, 'plain') }
+      return { status: 200, headers: { 'content-type': JSON_TYPE }, body: writeBody(imported, 'plain') }
     },
   },
 ]

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import { runJob } from '@dbcluster/client'
+import { runJob } from '@dbcluster/client/internal'
 import {
   internalName,
   LIMITS,

@@ -1,3 +1,5 @@
+import type { SettingsChange } from '@dbcluster/client'
+import { toCamelCase } from '@dbcluster/client/internal'
 import type { Scope } from '@dbcluster/protocol'
 import { type Command, Option } from 'commander'
 import { withDatabase } from '../../connection/database-connection.js'
@@ -51,7 +53,7 @@ export const addCreateCommand = (db: Command, init: ProcessInit): void => {
           // If the new database's name was given with an app prefix (`myapp_` in `myapp_acme`), strip that prefix from the template's name too.
           const prefix = given.slice(0, -name.length)
           const from = template?.startsWith(prefix) ? template.slice(prefix.length) : template
-          const signUp = { from, owner, labels, settings, key, wake }
+          const signUp = { from, owner, labels, settings: toCamelCase<SettingsChange>(settings), key, wake }
           const { database: _, ...result } = await client.databases.create(name, signUp)
           const outcome = result.created ? `${name} is created` : `${name} was created before, and is left as it is`
           const text = result.key ? `${outcome}\nIts key, which is shown only now: ${result.key.key}` : outcome

@@ -79,9 +79,9 @@ const deleteOne = async (
       process.stderr.write(`These keys still open the name ${name}; \`dbcluster keys revoke\` ends one: ${ids}\n`)
     return `${name} is deleted; for 7 days, \`dbcluster db restore ${given}\` brings it back (unless database.quarantine_retention sets another time)`
   }
-  const { keys, copies, pending_nodes, notes, erasedCopies = [] } = await client.databases.erase(name, { withCopies })
+  const { keys, copies, pendingNodes, notes, erasedCopies = [] } = await client.databases.erase(name, { withCopies })
   const lines = [
-    pending_nodes.length === 0 ? `${name} is erased` : `${name} is deleted, and not yet erased on all nodes`,
+    pendingNodes.length === 0 ? `${name} is erased` : `${name} is deleted, and not yet erased on all nodes`,
     ...(erasedCopies.length === 0 ? [] : [`Copies that went with it: ${erasedCopies.join(', ')}`]),
     ...(keys.length === 0 ? [] : [`Keys that have lost the name: ${keys.join(', ')}`]),
     ...copies.map(
@@ -90,6 +90,6 @@ const deleteOne = async (
     ),
     ...notes,
   ]
-  if (pending_nodes.length > 0 || (withCopies && copies.length > 0)) process.exitCode = 1
+  if (pendingNodes.length > 0 || (withCopies && copies.length > 0)) process.exitCode = 1
   return lines.join('\n')
 }

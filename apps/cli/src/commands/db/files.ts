@@ -187,15 +187,15 @@ const importFile = (given: string, file: string, init: ProcessInit & ImportOptio
         ),
       )
       progress.clear()
-      const { tables, rows, left_out, orphans = [], notes = [] } = result
+      const { tables, rows, leftOut, orphans = [], notes = [] } = result
       if (init.json !== true) printNotes(process.stderr, shown, [...notes, ...orphans.map(describeOrphans)])
       const text =
         init.json === true
           ? resultJson({ database: name, ...result })
           : `${name} was made: ${formatCount(rows, 'row')} in ${formatCount(tables, 'table')}`
       process.stdout.write(`${text}\n`)
-      if (init.json !== true && left_out !== undefined)
-        process.stdout.write(`internal tables left out: ${left_out.join(', ')}\n`)
+      if (init.json !== true && leftOut !== undefined)
+        process.stdout.write(`internal tables left out: ${leftOut.join(', ')}\n`)
     } catch (thrown) {
       throw inFile(shown, thrown, 'last')
     } finally {

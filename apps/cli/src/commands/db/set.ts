@@ -1,4 +1,5 @@
 import type { Client } from '@dbcluster/client'
+import { toCamelCase, toSnakeCase } from '@dbcluster/client/internal'
 import {
   DbClusterError,
   SETTING_NAMES,
@@ -14,7 +15,6 @@ import { changeEach } from '../../selection/each-database.js'
 import { hasFilters, type SelectorOptions, selectorOptions } from '../../selection/selector.js'
 import { withTargets } from '../../selection/targets.js'
 import { databaseOptions } from '../../terminal/options.js'
-import { resultJson } from '../../terminal/result-json.js'
 import { table } from '../../terminal/table.js'
 
 interface SetOptions extends JsonOptions, SelectorOptions {}
@@ -53,18 +53,20 @@ export const addSetCommand = (db: Command, init: ProcessInit): void => {
       const change = readPairs(pairs)
       const apply = async (client: Client, name: string): Promise<SettingsResult> => {
         const database = await client.database(name, { open: false })
-        return await (pairs.length === 0 ? database.settings() : database.changeSettings(change))
+        return toSnakeCase(
+          await (pairs.length === 0 ? database.settings() : database.changeSettings(toCamelCase(change))),
+        )
       }
       if (!isNamed || hasFilters(options)) {
         const lineOf = (settings: SettingsResult): string =>
-          json === true ? resultJson(settings) : [settings.database, ...settingPairs(settings)].join(' ')
+          json === true ? JSON.stringify(settings) : [settings.database, ...settingPairs(settings)].join(' ')
         return withTargets(isNamed ? [first] : [], { ...init, ...options }, (client, names) =>
           changeEach(names, (name) => apply(client, name).then(lineOf)),
         )
       }
       return withDatabase(first, { ...init, ...options }, async ({ client, name }) => {
         const settings = await apply(client, name)
-        const text = json === true ? resultJson(settings, 2) : table(settingRows(settings))
+        const text = json === true ? JSON.stringify(settings, null, 2) : table(settingRows(settings))
         process.stdout.write(`${text}\n`)
       })
     })

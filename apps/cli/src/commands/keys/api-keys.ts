@@ -131,10 +131,10 @@ export const addApiKeyCommands = (keys: Command, init: ProcessInit): void => {
       withDatabase(given, { ...init, ...options }, async ({ client, name }) => {
         const expiresInSeconds = expires === undefined ? undefined : Math.ceil(expires / 1_000)
         const wanted = { scope, expiresInSeconds, rowsOnly, ...(table.length > 0 && { tables: [...table] }) }
-        const { token, expires_at, rows_only, tables } = await client.tokens.create(name, wanted)
-        const rights = rows_only ? `  rows-only  tables=${tables?.join(',') ?? 'all'}` : ''
-        process.stdout.write(`${token}\n`)
-        process.stderr.write(`database=${name}  scope=${scope}${rights}  expires=${expires_at}\n`)
+        const made = await client.tokens.create(name, wanted)
+        const rights = made.rowsOnly ? `  rows-only  tables=${made.tables?.join(',') ?? 'all'}` : ''
+        process.stdout.write(`${made.token}\n`)
+        process.stderr.write(`database=${name}  scope=${scope}${rights}  expires=${made.expiresAt}\n`)
       }),
     )
 }

@@ -148,6 +148,6 @@ const waitForCopies = async (
 }
 
 /** Only an admin gets the ids of jobs. */
-const isSameJob = (a: JobInfo, b: JobInfo): boolean => a.database === b.database && a.started_at === b.started_at
+const isSameJob = (a: JobInfo, b: JobInfo): boolean => a.database === b.database && a.startedAt === b.startedAt
 
 const pause = (delayMs: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, delayMs))

@@ -25,9 +25,7 @@ export const About = ({
   <>
     <Connect of={of} />
     <Usage of={of} />
-    {status.settings && (
-      <SettingsCard of={of} settings={status.settings} limitBytes={status.size_limit_bytes ?? null} />
-    )}
+    {status.settings && <SettingsCard of={of} settings={status.settings} limitBytes={status.sizeLimitBytes ?? null} />}
     <Replicas of={of} status={status} />
   </>
 )
@@ -43,10 +41,10 @@ const Usage = ({ of }: { readonly of: DatabaseRef }): JSX.Element => {
               Reads: formatNumber(counts.reads),
               Writes: formatNumber(counts.writes),
               Errors: formatNumber(counts.errors),
-              'Rows returned': formatNumber(counts.rows_returned),
-              'Rows changed': formatNumber(counts.rows_changed),
-              'Time in queries': formatMs(counts.time_ms),
-              'Time awake': formatMs(counts.seconds_awake * 1_000),
+              'Rows returned': formatNumber(counts.rowsReturned),
+              'Rows changed': formatNumber(counts.rowsChanged),
+              'Time in queries': formatMs(counts.timeMs),
+              'Time awake': formatMs(counts.secondsAwake * 1_000),
               Wakes: formatNumber(counts.wakes),
             }}
           />
@@ -63,44 +61,44 @@ const REPLICA_STATES: Readonly<Record<string, readonly [Tone, string]>> = {
   unreachable: ['critical', 'Node does not answer'],
 }
 
-const ReplicaBadge = ({ status, write_stuck, damage, differs }: ReplicaStatus): JSX.Element => {
+const ReplicaBadge = ({ status, writeStuck, damage, differs }: ReplicaStatus): JSX.Element => {
   if (damage !== undefined) return <Badge tone="critical">Damaged</Badge>
   if (differs) return <Badge tone="critical">Differs</Badge>
-  if (write_stuck) return <Badge tone="critical">Stuck in a write</Badge>
+  if (writeStuck) return <Badge tone="critical">Stuck in a write</Badge>
   const [tone, text] = REPLICA_STATES[status] ?? ['critical', status]
   return <Badge tone={tone}>{text}</Badge>
 }
 
 const Replicas = ({ of, status }: { readonly of: DatabaseRef; readonly status: DatabaseStatusResult }): JSX.Element => {
-  const peers = status.replicas.map(({ peer_id }) => peer_id)
+  const peers = status.replicas.map(({ peerId }) => peerId)
   const nodes = useResource((session, signal) => session.client().network.status({ signal }), peers).value?.nodes
   const rows = status.replicas.map((replica) => ({
     ...replica,
-    name: nodeName(replica.peer_id, nodes),
-    zone: nodes?.find(({ peer_id }) => peer_id === replica.peer_id)?.zone,
+    name: nodeName(replica.peerId, nodes),
+    zone: nodes?.find(({ peerId }) => peerId === replica.peerId)?.zone,
   }))
   return (
     <Card title="Replicas" actions={<span class="dim">{status.summary}</span>}>
       <p>
-        {status.awake_because !== null && `Why it is awake: ${status.awake_because}.`}
+        {status.awakeBecause !== null && `Why it is awake: ${status.awakeBecause}.`}
         {status.status === 'hibernating' &&
           'It sleeps, and has no process. Reads come from its files; the next write wakes it.'}
         {status.moving &&
           ` A replica is moving from ${nodeName(status.moving.from, nodes)} to ${nodeName(status.moving.to, nodes)}.`}
       </p>
       {rows.map(
-        ({ name, page_log: log }) =>
+        ({ name, pageLog: log }) =>
           log && (
             <p key={name}>
-              Embedded replicas sync from {name}, last at {formatTime(log.last_sync)}. Their log of pages takes{' '}
-              {formatBytes(log.size_bytes)}.
+              Embedded replicas sync from {name}, last at {formatTime(log.lastSync)}. Their log of pages takes{' '}
+              {formatBytes(log.sizeBytes)}.
             </p>
           ),
       )}
       <Table
         label="Replicas"
         rows={rows.toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }))}
-        keyOf={({ peer_id }) => peer_id}
+        keyOf={({ peerId }) => peerId}
         columns={[
           {
             label: 'Node',
@@ -117,15 +115,15 @@ const Replicas = ({ of, status }: { readonly of: DatabaseRef; readonly status: D
             kind: 'grow',
             cell: (replica) =>
               replica.status === 'active' &&
-              !replica.write_stuck &&
+              !replica.writeStuck &&
               (replica.leader ? 'leader' : <span class="dim">follower</span>),
           },
-          { label: 'On disk', kind: 'number', cell: ({ size_bytes }) => formatBytes(size_bytes) },
-          { label: 'Last query', kind: 'number wide', cell: ({ last_query }) => <Age time={last_query} /> },
+          { label: 'On disk', kind: 'number', cell: ({ sizeBytes }) => formatBytes(sizeBytes) },
+          { label: 'Last query', kind: 'number wide', cell: ({ lastQuery }) => <Age time={lastQuery} /> },
           {
             label: 'Actions',
             kind: 'bare number last',
-            cell: ({ peer_id }) => <MoveButton of={of} status={status} from={peer_id} nodes={nodes ?? []} />,
+            cell: ({ peerId }) => <MoveButton of={of} status={status} from={peerId} nodes={nodes ?? []} />,
           },
         ]}
       />

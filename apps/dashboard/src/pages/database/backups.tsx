@@ -1,4 +1,4 @@
-import type { BackupInfo, TransferStatus } from '@dbcluster/client'
+import type { BackupInfo, JobStatus } from '@dbcluster/client'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { formatBytes, formatTime } from '../../format.js'
@@ -17,13 +17,13 @@ export const Backups = ({ of, exists }: { readonly of: DatabaseRef; readonly exi
   const session = useSession()
   const backups = useResource((given, signal) => given.client(of.app).backups.of(of.database, { signal }), [of])
   const [chosen, setChosen] = useState<BackupInfo | undefined>(undefined)
-  const [status, setStatus] = useState<TransferStatus | undefined>(undefined)
+  const [status, setStatus] = useState<JobStatus | undefined>(undefined)
   const backingUp = useAction()
   const backUp = (): void =>
     backingUp.run(async (signal) => {
       setStatus(undefined)
-      const { is_new } = await session.client(of.app).backups.create(of.database, { signal, onProgress: setStatus })
-      toast(is_new === false ? 'The last backup already holds this state' : 'The backup is stored')
+      const { isNew } = await session.client(of.app).backups.create(of.database, { signal, onProgress: setStatus })
+      toast(isNew === false ? 'The last backup already holds this state' : 'The backup is stored')
       backups.reload()
     })
   const button = exists && session.isAdmin && (
@@ -34,7 +34,7 @@ export const Backups = ({ of, exists }: { readonly of: DatabaseRef; readonly exi
   const restore = (backup: BackupInfo): JSX.Element => (
     <button
       type="button"
-      aria-label={`Restore the backup of ${formatTime(backup.taken_at)}`}
+      aria-label={`Restore the backup of ${formatTime(backup.takenAt)}`}
       onClick={() => setChosen(backup)}
     >
       Restore
@@ -64,10 +64,10 @@ export const Backups = ({ of, exists }: { readonly of: DatabaseRef; readonly exi
               label="Backups"
               rows={all.toReversed()}
               columns={[
-                { label: 'Taken', cell: ({ taken_at }) => formatTime(taken_at) },
-                { label: 'Age', kind: 'dim wide', cell: ({ taken_at }) => <Age time={taken_at} /> },
+                { label: 'Taken', cell: ({ takenAt }) => formatTime(takenAt) },
+                { label: 'Age', kind: 'dim wide', cell: ({ takenAt }) => <Age time={takenAt} /> },
                 { label: 'Note', kind: 'grow dim wide bare', cell: describe },
-                { label: 'Size', kind: 'number', cell: ({ stored_bytes }) => formatBytes(stored_bytes) },
+                { label: 'Size', kind: 'number', cell: ({ storedBytes }) => formatBytes(storedBytes) },
                 { label: 'Actions', kind: 'bare number last', cell: restore },
               ]}
             />
@@ -79,8 +79,8 @@ export const Backups = ({ of, exists }: { readonly of: DatabaseRef; readonly exi
           of={of}
           exists={exists}
           title="Restore a backup"
-          state={`of ${formatTime(chosen.taken_at)}`}
-          moment={{ at: chosen.taken_at }}
+          state={`of ${formatTime(chosen.takenAt)}`}
+          moment={{ at: chosen.takenAt }}
           onClose={() => setChosen(undefined)}
         />
       )}

@@ -1,4 +1,4 @@
-import type { DatabaseSummary, Settings, TransferStatus } from '@dbcluster/client'
+import type { DatabaseSummary, JobStatus, Settings } from '@dbcluster/client'
 import type { ComponentChildren, JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { formatBytes, formatTime, UNKNOWN } from '../../format.js'
@@ -26,7 +26,7 @@ const POLL_MS = 10_000
 
 /** The databases that were branched from this one. */
 export const Branches = ({ of, query }: { readonly of: DatabaseRef; readonly query: URLSearchParams }): JSX.Element => {
-  const { may_create: mayCreate, scope } = useSession().who
+  const { mayCreate, scope } = useSession().who
   const [promoted, setPromoted] = useState<DatabaseRef | undefined>(undefined)
   const [isCreating, setCreating] = useState(false)
   const page = pageIn(query)
@@ -79,8 +79,8 @@ export const Branches = ({ of, query }: { readonly of: DatabaseRef; readonly que
                     { label: 'Name', cell: (one) => <DatabaseLink to={one} /> },
                     { label: 'Status', kind: 'grow wide', cell: (one) => <DatabaseBadges of={one} /> },
                     { label: 'Expires', cell: ({ expires }) => expires },
-                    { label: 'Data', kind: 'number wide', cell: ({ data_bytes }) => formatBytes(data_bytes) },
-                    { label: 'Last query', kind: 'number wide', cell: ({ last_query }) => <Age time={last_query} /> },
+                    { label: 'Data', kind: 'number wide', cell: ({ dataBytes }) => formatBytes(dataBytes) },
+                    { label: 'Last query', kind: 'number wide', cell: ({ lastQuery }) => <Age time={lastQuery} /> },
                     { label: 'Actions', kind: 'bare number last', cell: (one) => actionsOf(one) },
                   ]}
                 />
@@ -106,7 +106,7 @@ export const Branches = ({ of, query }: { readonly of: DatabaseRef; readonly que
 /** A branch may expire between the two requests. That must not fail the list. */
 const withExpiry = async (session: Session, branch: DatabaseSummary, signal: AbortSignal) => {
   const expires = await (await open(session, branch)).settings({ signal }).then(
-    ({ expires_at }) => (expires_at ? formatTime(expires_at) : 'never'),
+    ({ expiresAt }) => (expiresAt ? formatTime(expiresAt) : 'never'),
     () => UNKNOWN,
   )
   return { ...branch, expires }
@@ -142,7 +142,7 @@ export const BranchFacts = ({
           <CompareButton branch={of} from={source} kind="link dim" />
         </>
       )}
-      {settings.expires_at && <Badge tone="waiting">Expires {formatTime(settings.expires_at)}</Badge>}
+      {settings.expiresAt && <Badge tone="waiting">Expires {formatTime(settings.expiresAt)}</Badge>}
     </>
   )
 }
@@ -170,7 +170,7 @@ export const BranchDialog = ({ of, before, onClose, children }: BranchProps): JS
   const [typed, setTyped] = useState(`${of.database}-branch`)
   const [labels, setLabels] = useState('')
   const [hours, setHours] = useState<string>('')
-  const [status, setStatus] = useState<TransferStatus | undefined>(undefined)
+  const [status, setStatus] = useState<JobStatus | undefined>(undefined)
   const create = async (): Promise<void> => {
     const name = typed.trim()
     const expiresAt = hours === '' ? undefined : new Date((await session.nowMs()) + Number(hours) * 3_600_000)

@@ -45,9 +45,9 @@ export const TokenDialog = ({
     return (
       <Dialog title="Your token" onClose={onClose}>
         <p>
-          It opens {of.database} until {formatTime(made.expires_at)}. Copy it now: it is not stored.
+          It opens {of.database} until {formatTime(made.expiresAt)}. Copy it now: it is not stored.
         </p>
-        {made.rows_only && <p>It reaches only the rows of {made.tables?.join(', ') ?? 'all tables'}.</p>}
+        {made.rowsOnly && <p>It reaches only the rows of {made.tables?.join(', ') ?? 'all tables'}.</p>}
         <Snippet text={made.token} />
         <CloseButton onClose={onClose} />
       </Dialog>

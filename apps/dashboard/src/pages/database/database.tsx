@@ -108,7 +108,7 @@ export const DatabasePage = ({ route }: { readonly route: DatabaseRoute }): JSX.
         </div>
       ) : (
         <Loaded resource={status}>
-          {(loaded) => <TabView key={loaded.cluster_id} route={route} status={loaded} />}
+          {(loaded) => <TabView key={loaded.clusterId} route={route} status={loaded} />}
         </Loaded>
       )}
       {dialog === 'export' && <ExportDialog of={ref} onClose={() => setDialog(undefined)} />}

@@ -10,15 +10,15 @@ export const describeTimeout = (written: string): string => (written === '0' ? '
 /** A `max_size` in words. */
 export const describeSizeLimit = (bytes: number): string => (bytes === 0 ? 'none' : formatMaxSize(bytes))
 
-/** The defaults of the node that answers. Undefined until it has answered, and empty if it runs a release before 0.6.0. */
+/** The defaults of the node that answers. Undefined until it has answered, and empty if it has failed. */
 export const useDefaultSettings = (): DefaultSettings | undefined => {
   const { value, error } = useResource((session) => session.call<'networkStatus'>({ op: 'networkStatus' }), [])
   if (value === undefined && error === undefined) return undefined
-  const defaults = value?.default_settings
+  const defaults = value?.defaultSettings
   if (defaults === undefined) return {}
   return {
-    hibernation_timeout: describeTimeout(defaults.hibernation_timeout),
-    max_size: describeSizeLimit(defaults.max_size),
+    hibernation_timeout: describeTimeout(defaults.hibernationTimeout),
+    max_size: describeSizeLimit(defaults.maxSize),
   }
 }
 

@@ -1,4 +1,4 @@
-import type { TransferStatus } from '@dbcluster/client'
+import type { JobStatus } from '@dbcluster/client'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { useResource } from '../../hooks.js'
@@ -29,7 +29,7 @@ export const DeleteDialog = ({ of, exists, onClose }: DeleteProps): JSX.Element 
   const session = useSession()
   const [erases, setErases] = useState(!exists)
   const [withCopies, setWithCopies] = useState(false)
-  const [status, setStatus] = useState<TransferStatus | undefined>(undefined)
+  const [status, setStatus] = useState<JobStatus | undefined>(undefined)
   const [report, setReport] = useState<Report | undefined>(undefined)
   const { database } = of
   const outcome = `${database} is ${erases ? 'erased' : 'deleted'}`

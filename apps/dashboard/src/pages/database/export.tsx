@@ -1,4 +1,4 @@
-import type { ExportFormat, TransferStatus } from '@dbcluster/client'
+import type { ExportFormat, JobStatus } from '@dbcluster/client'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { useResource } from '../../hooks.js'
@@ -29,11 +29,11 @@ export const ExportDialog = ({
     useResource(async (given) => (await (await open(given, of)).schema({ peek: true })).tables, [of]).value ?? []
   const [format, setFormat] = useState<ExportFormat>('sqlite')
   const [chosen, setChosen] = useState<string | undefined>(undefined)
-  const [status, setStatus] = useState<TransferStatus | undefined>(undefined)
+  const [status, setStatus] = useState<JobStatus | undefined>(undefined)
   const table = chosen ?? tables[0]?.name ?? ''
   const save = async (signal: AbortSignal): Promise<void> => {
-    let last: TransferStatus | undefined
-    const onProgress = (now: TransferStatus): void => {
+    let last: JobStatus | undefined
+    const onProgress = (now: JobStatus): void => {
       last = now
       setStatus(now)
     }

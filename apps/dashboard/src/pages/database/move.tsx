@@ -22,24 +22,24 @@ export const MoveButton = ({ of, status, from, nodes }: MoveProps): JSX.Element 
   const session = useSession()
   const [to, setTo] = useState<string | undefined>(undefined)
   const targets = inOrder(nodes).filter(
-    ({ peer_id, health, draining }) =>
-      health === 'healthy' && !draining && !status.replicas.some((replica) => replica.peer_id === peer_id),
+    ({ peerId, health, draining }) =>
+      health === 'healthy' && !draining && !status.replicas.some((replica) => replica.peerId === peerId),
   )
   const [first] = targets
   if (!session.who.operator || first === undefined || status.moving !== undefined) return null
   const close = (): void => setTo(undefined)
   const move = async (): Promise<void> => {
-    const begun = await (await open(session, of)).move({ from, to: to ?? first.peer_id })
+    const begun = await (await open(session, of)).move({ from, to: to ?? first.peerId })
     toast(`The replica moves to ${nodeName(begun.to, nodes)}`)
     close()
   }
   const title = `Move the replica of ${nodeName(from, nodes)}`
   const options = targets.map(
-    ({ peer_id, zone }) => [peer_id, `${nodeName(peer_id, nodes)}${zone ? ` (${zone})` : ''}`] as const,
+    ({ peerId, zone }) => [peerId, `${nodeName(peerId, nodes)}${zone ? ` (${zone})` : ''}`] as const,
   )
   return (
     <>
-      <button type="button" aria-label={title} onClick={() => setTo(first.peer_id)}>
+      <button type="button" aria-label={title} onClick={() => setTo(first.peerId)}>
         Move
       </button>
       {to !== undefined && (

@@ -1,4 +1,4 @@
-import type { TransferStatus } from '@dbcluster/client'
+import type { JobStatus } from '@dbcluster/client'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { type DatabaseRef, databaseHref } from '../../routes.js'
@@ -19,7 +19,7 @@ interface PromoteProps {
 /** Replaces a database with the present state of its branch. Then it opens the rows. */
 export const PromoteDialog = ({ branch, target, onClose }: PromoteProps): JSX.Element => {
   const session = useSession()
-  const [status, setStatus] = useState<TransferStatus | undefined>(undefined)
+  const [status, setStatus] = useState<JobStatus | undefined>(undefined)
   const [force, setForce] = useState(false)
   const promote = async (): Promise<void> => {
     setStatus(undefined)

@@ -24,9 +24,9 @@ export const Queries = ({ of, query }: { readonly of: DatabaseRef; readonly quer
   const planned = query.get('plan')
   return (
     <Loaded resource={usage}>
-      {({ statements, since, silent_nodes }) => (
+      {({ statements, since, silentNodes }) => (
         <>
-          <SilentNodes nodes={silent_nodes} />
+          <SilentNodes nodes={silentNodes} />
           <div class="card flush" aria-busy={usage.isLoading}>
             {statements.length === 0 ? (
               <Empty title="No statements yet">They appear here without their values, with count and time.</Empty>
@@ -56,7 +56,7 @@ export const Queries = ({ of, query }: { readonly of: DatabaseRef; readonly quer
 }
 
 /** A server of an earlier release reports only the total time. */
-const ownMsOf = ({ own_ms, total_ms }: StatementUsage): number => own_ms ?? total_ms
+const ownMsOf = ({ ownMs, totalMs }: StatementUsage): number => ownMs ?? totalMs
 
 const columnsFor = (
   statements: readonly StatementUsage[],
@@ -79,12 +79,12 @@ const columnsFor = (
     {
       label: 'Statement',
       kind: 'grow statement',
-      cell: ({ fingerprint, full_scan, plan }) => (
+      cell: ({ fingerprint, fullScan, plan }) => (
         <>
           <code>{fingerprint}</code>
           <small>
             {Boolean(plan?.length) && <a href={hrefWith({ plan: fingerprint })}>Plan</a>}{' '}
-            {full_scan && <Badge tone="warning">full scan</Badge>}
+            {fullScan && <Badge tone="warning">full scan</Badge>}
           </small>
         </>
       ),
@@ -97,8 +97,8 @@ const columnsFor = (
     )),
     figure('count', 'Count', ({ count }) => formatNumber(count)),
     figure('mean', 'Own, mean', (statement) => formatMs(ownMsOf(statement) / statement.count)),
-    figure('total', 'Total time', ({ total_ms }) => formatMs(total_ms)),
-    figure('p99', 'p99', ({ p99_ms }) => formatMs(p99_ms)),
+    figure('total', 'Total time', ({ totalMs }) => formatMs(totalMs)),
+    figure('p99', 'p99', ({ p99Ms }) => formatMs(p99Ms)),
     figure('rows', 'Rows', ({ rows }) => formatNumber(rows)),
     figure('errors', 'Errors', ({ errors }) => (
       <span class={errors === 0 ? 'dim' : undefined}>{formatNumber(errors)}</span>
@@ -117,7 +117,7 @@ const PlanDialog = (props: {
         <>
           <Snippet text={statement.fingerprint} />
           <Plan rows={rowsOfSteps(statement.plan)} />
-          {statement.full_scan && (
+          {statement.fullScan && (
             <p class="dim">
               A full scan reads the whole table. An index on the columns of its condition may avoid that.
             </p>

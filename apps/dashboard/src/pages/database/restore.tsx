@@ -1,4 +1,4 @@
-import type { RestoreOptions, TransferStatus } from '@dbcluster/client'
+import type { JobStatus, RestoreOptions } from '@dbcluster/client'
 import type { ComponentChildren, JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { asSentence, formatCount, formatTime } from '../../format.js'
@@ -27,7 +27,7 @@ export const RestoreDialog = ({ of, exists, title, moment, state, onClose, child
   const session = useSession()
   const [typed, setTyped] = useState(exists ? `${of.database}-restored` : of.database)
   const [replace, setReplace] = useState(false)
-  const [status, setStatus] = useState<TransferStatus | undefined>(undefined)
+  const [status, setStatus] = useState<JobStatus | undefined>(undefined)
   const restore = async (): Promise<void> => {
     const as = replace ? of.database : typed.trim()
     setStatus(undefined)
@@ -58,7 +58,7 @@ export const RestoreDialog = ({ of, exists, title, moment, state, onClose, child
 }
 
 /** Says which state a restore or a branch holds. Its notes are warnings, such as that another moment was taken. */
-export const toastReached = (text: string, { reached, notes = [] }: TransferStatus): void => {
+export const toastReached = (text: string, { reached, notes = [] }: JobStatus): void => {
   const result = reached === undefined ? text : `${text}, as of ${formatTime(reached.time)}`
   if (notes.length === 0) toast(result)
   else toast(`${result}. ${notes.map(asSentence).join(' ')}`, 'warning')

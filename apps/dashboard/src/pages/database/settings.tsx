@@ -1,5 +1,13 @@
-import type { Settings, SettingsChange } from '@dbcluster/client'
-import { effectOf, type NamedSetting, SETTING_KINDS, SETTING_ROWS, writtenSetting } from '@dbcluster/protocol/client'
+import type { Settings as SdkSettings, SettingsChange } from '@dbcluster/client'
+import { toCamelCase, toSnakeCase } from '@dbcluster/client/internal'
+import {
+  effectOf,
+  type NamedSetting,
+  SETTING_KINDS,
+  SETTING_ROWS,
+  type Settings,
+  writtenSetting,
+} from '@dbcluster/protocol/client'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { formatTime, UNKNOWN } from '../../format.js'
@@ -24,17 +32,18 @@ import { open } from './open.js'
 const SWITCHES = SETTING_ROWS.filter(({ kind }) => kind === 'switch')
 const TEXTS = SETTING_ROWS.filter(({ kind }) => kind !== 'switch' && kind !== 'labels')
 
-interface SettingsProps {
-  readonly of: DatabaseRef
-  readonly settings: Settings
-}
-
 /** The settings of a database. Admins can change them. */
 export const SettingsCard = ({
   of,
-  settings,
+  settings: given,
   limitBytes,
-}: SettingsProps & { readonly limitBytes: number | null }): JSX.Element => {
+}: {
+  readonly of: DatabaseRef
+  readonly settings: SdkSettings
+  readonly limitBytes: number | null
+}): JSX.Element => {
+  // The table of settings has the names of the nodes.
+  const settings = toSnakeCase<Settings>(given)
   const [isEditing, setEditing] = useState(false)
   const defaults = useDefaultSettings()
   // The size limit comes first, with the value that applies. The rare `integer_arguments` takes room only while it is set.
@@ -96,7 +105,9 @@ const formOf = (settings: Settings): Form => ({
     .join('\n'),
 })
 
-interface SettingsDialogProps extends SettingsProps {
+interface SettingsDialogProps {
+  readonly of: DatabaseRef
+  readonly settings: Settings
   readonly defaults: DefaultSettings | undefined
   readonly onClose: () => void
 }
@@ -148,5 +159,5 @@ const changeOf = (before: Form, after: Form): SettingsChange => {
   const [had, has] = [readLabels(before.labels), readLabels(after.labels)]
   const edited = [...had.keys(), ...has.keys()].filter((key) => had.get(key) !== has.get(key))
   if (edited.length > 0) change.labels = Object.fromEntries(edited.map((key) => [key, has.get(key) ?? null]))
-  return change
+  return toCamelCase(change)
 }

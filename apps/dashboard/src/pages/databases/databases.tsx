@@ -30,7 +30,7 @@ const FILTERS = [
 /** Who is big, busy, awake, unhealthy? */
 export const DatabasesPage = ({ query }: { readonly query: URLSearchParams }): JSX.Element => {
   const session = useSession()
-  const mayCreate = session.mayWrite && session.who.may_create
+  const mayCreate = session.mayWrite && session.who.mayCreate
   const [dialog, setDialog] = useState<'create' | 'import' | undefined>(undefined)
   const dropped = useDroppedFile(mayCreate, () => setDialog((open) => open ?? 'import'))
   const hrefWith = (changes: Query): string =>
@@ -155,7 +155,7 @@ const List = ({ query, hrefWith, mayCreate }: ListProps): JSX.Element => {
     <Loaded resource={resource}>
       {(value) => (
         <>
-          <SilentNodes nodes={value.silent_nodes} />
+          <SilentNodes nodes={value.silentNodes} />
           <div class="card flush" aria-busy={resource.isLoading}>
             {content(value)}
           </div>
@@ -193,12 +193,12 @@ const columnsWith = (
   {
     label: 'Awake because',
     kind: 'grow cut wide dim',
-    cell: ({ awake_because }) => <span title={awake_because ?? undefined}>{awake_because}</span>,
+    cell: ({ awakeBecause }) => <span title={awakeBecause ?? undefined}>{awakeBecause}</span>,
   },
-  { label: 'Data', kind: 'number', ...by('size'), cell: ({ data_bytes }) => formatBytes(data_bytes) },
-  { label: 'Log', kind: 'number wide dim', cell: ({ log_bytes }) => formatBytes(log_bytes) },
+  { label: 'Data', kind: 'number', ...by('size'), cell: ({ dataBytes }) => formatBytes(dataBytes) },
+  { label: 'Log', kind: 'number wide dim', cell: ({ logBytes }) => formatBytes(logBytes) },
   { label: 'Statements', kind: 'number', ...by('requests'), cell: ({ reads, writes }) => figure(reads + writes) },
-  { label: 'Time', kind: 'number', ...by('time'), cell: ({ time_ms }) => figure(time_ms, formatMs) },
+  { label: 'Time', kind: 'number', ...by('time'), cell: ({ timeMs }) => figure(timeMs, formatMs) },
   { label: 'Errors', kind: 'number', ...by('errors'), cell: ({ errors }) => figure(errors) },
-  { label: 'Last query', kind: 'number', cell: ({ last_query }) => <Age time={last_query} /> },
+  { label: 'Last query', kind: 'number', cell: ({ lastQuery }) => <Age time={lastQuery} /> },
 ]

@@ -22,7 +22,7 @@ export const DeletedDatabases = ({ filters }: { readonly filters: ListFilters })
   )
   return (
     <Loaded resource={resource}>
-      {({ databases: rows, next_cursor: next }) => {
+      {({ databases: rows, nextCursor: next }) => {
         const turnTo = (page: number): void => setCursors([...cursors, ...(next ? [next] : [])].slice(0, page - 1))
         return (
           <div class="card flush">
@@ -42,8 +42,8 @@ export const DeletedDatabases = ({ filters }: { readonly filters: ListFilters })
                       cell: ({ database }) => <DatabaseLink to={refOf(database)} tab="backups" />,
                     },
                     { label: 'Backups', kind: 'number', cell: ({ backups }) => formatNumber(backups) },
-                    { label: 'Stored', kind: 'number', cell: ({ stored_bytes }) => formatBytes(stored_bytes) },
-                    { label: 'Last backup', kind: 'number', cell: ({ last }) => <Age time={last?.taken_at ?? null} /> },
+                    { label: 'Stored', kind: 'number', cell: ({ storedBytes }) => formatBytes(storedBytes) },
+                    { label: 'Last backup', kind: 'number', cell: ({ last }) => <Age time={last?.takenAt ?? null} /> },
                   ]}
                 />
                 <Pager

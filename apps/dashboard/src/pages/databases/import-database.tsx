@@ -1,4 +1,4 @@
-import type { ImportResult, ImportSettings, TransferStatus } from '@dbcluster/client'
+import type { ImportResult, ImportSettings, JobStatus } from '@dbcluster/client'
 import { importSettingsOf, LIMITS, settingsOfFileName } from '@dbcluster/protocol/client'
 import type { JSX } from 'preact'
 import { useEffect, useId, useState } from 'preact/hooks'
@@ -34,7 +34,7 @@ export const ImportDialog = ({
   useEffect(() => setFile(dropped), [dropped])
   const { name, fields, read } = useNameFields(nameFor(file))
   const [replace, setReplace] = useState(false)
-  const [status, setStatus] = useState<TransferStatus | undefined>(undefined)
+  const [status, setStatus] = useState<JobStatus | undefined>(undefined)
   const [isSent, setSent] = useState(false)
   const [settings, setSettings] = useState<ImportSettings>({})
   const [report, setReport] = useState<ReportProps | undefined>(undefined)
@@ -93,8 +93,8 @@ export const ImportDialog = ({
   )
 }
 
-const summaryOf = ({ tables, rows, left_out }: ImportResult): string =>
-  `Imported ${formatCount(tables, 'table')} with ${formatCount(rows, 'row')}${left_out ? `; left out ${left_out.join(', ')}` : ''}`
+const summaryOf = ({ tables, rows, leftOut }: ImportResult): string =>
+  `Imported ${formatCount(tables, 'table')} with ${formatCount(rows, 'row')}${leftOut ? `; left out ${leftOut.join(', ')}` : ''}`
 
 interface ReportProps {
   readonly result: ImportResult

@@ -73,7 +73,7 @@ export const CreateDialog = ({ onClose }: { readonly onClose: () => void }): JSX
   const defaults = useDefaultSettings()
   const create = async (): Promise<void> => {
     const ref = read()
-    const settings = maxSize.trim() === '' ? undefined : { max_size: maxSize.trim() }
+    const settings = maxSize.trim() === '' ? undefined : { maxSize: maxSize.trim() }
     const options = { from: template.trim() || undefined, labels: firstLabels(labels), settings }
     await session.client(ref.app).databases.create(ref.database, { ...options, wake: !isAsleep })
     toast(`${ref.database} is created`)

@@ -1,5 +1,5 @@
 import type { Client, ListFilters } from '@dbcluster/client'
-import { eachPage, LIMITS } from '@dbcluster/protocol/client'
+import { LIMITS } from '@dbcluster/protocol/client'
 
 /** The databases of one query. */
 export interface Chosen {
@@ -45,7 +45,9 @@ export const choose = async (
   const [templates, copies]: [string[], string[]] = [[], []]
   let count = 0
   // No filter selects by the mere presence of a label, so the page looks at the labels itself.
-  for await (const page of eachPage((position) => databases.page({ ...request, ...position }, { signal }))) {
+  for (let cursor: string | null | undefined; cursor !== null; ) {
+    const page = await databases.page({ ...request, ...(cursor && { cursor }) }, { signal })
+    cursor = page.nextCursor ?? null
     for (const { database, labels } of page.databases) {
       if (known.has(database)) templates.push(database)
       else if ((labels?.branch_of ?? labels?.restored_from) !== undefined) copies.push(database)

@@ -39,12 +39,12 @@ const CHARTS: readonly ChartKind[] = [
     title: 'Latency',
     format: formatMs,
     series: [
-      { name: 'median', valueAt: (point) => point.p50_ms },
-      { name: 'p99', valueAt: (point) => point.p99_ms, isDashed: true },
+      { name: 'median', valueAt: (point) => point.p50Ms },
+      { name: 'p99', valueAt: (point) => point.p99Ms, isDashed: true },
     ],
   },
   AWAKE,
-  { title: 'Time to wake', format: formatMs, series: [{ valueAt: (point) => point.wake_ms }] },
+  { title: 'Time to wake', format: formatMs, series: [{ valueAt: (point) => point.wakeMs }] },
 ]
 
 const POINTS_MIN = 6

@@ -1,4 +1,4 @@
-import type { NodeReplicas } from '@dbcluster/protocol/client'
+import type { NodeReplicas } from '@dbcluster/client'
 
 /** The states of a replica by their letters, the most urgent first. */
 export const STATES = { x: 'down', w: 'starting', L: 'leads', a: 'awake', s: 'asleep' } as const

@@ -48,7 +48,7 @@ export const OverviewPage = ({ query }: { readonly query: URLSearchParams }): JS
 }
 
 const Verdict = ({
-  overview: { summary, problems, nodes, databases, restore_test: restoreTest },
+  overview: { summary, problems, nodes, databases, restoreTest },
 }: {
   readonly overview: OverviewResult
 }): JSX.Element => {
@@ -88,7 +88,7 @@ const ProblemNotice = ({ problem }: { readonly problem: Problem }): JSX.Element 
       Began <Age time={problem.since} />.
     </span>
     <p>
-      <WithCode text={problem.next_step} />
+      <WithCode text={problem.nextStep} />
     </p>
   </Notice>
 )

@@ -1,5 +1,4 @@
-import type { NodeStatus, ReplicaMap } from '@dbcluster/client'
-import type { NodeReplicas } from '@dbcluster/protocol/client'
+import type { NodeReplicas, NodeStatus, ReplicaMap } from '@dbcluster/client'
 import type { JSX } from 'preact'
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import { formatCount, formatNumber } from '../../format.js'
@@ -69,23 +68,23 @@ const Nodes = ({ map, nodes, isWhole }: NodesProps): JSX.Element => {
   const most = Math.max(...map.nodes.map(({ states }) => states.length))
   const rows = nodes.map((node) => ({
     node,
-    replicas: map.nodes.find(({ peer_id }) => peer_id === node.peer_id) ?? NO_REPLICAS,
+    replicas: map.nodes.find(({ peerId }) => peerId === node.peerId) ?? NO_REPLICAS,
   }))
   const siblings = rows.flatMap(({ node, replicas }) => {
     const state = replicas.states[replicas.databases.indexOf(index)] as State | undefined
-    return state === undefined ? [] : [`${STATES[state]} on ${nodeName(node.peer_id, nodes)}`]
+    return state === undefined ? [] : [`${STATES[state]} on ${nodeName(node.peerId, nodes)}`]
   })
   return (
     <>
       <div class="map" style={{ '--across': acrossFor(nodes.length) }}>
         {rows.map(({ node, replicas }) => (
-          <section key={node.peer_id} class={node.health}>
+          <section key={node.peerId} class={node.health}>
             <header>
-              <h3>{nodeName(node.peer_id, nodes)}</h3>
+              <h3>{nodeName(node.peerId, nodes)}</h3>
               <NodeBadge node={node} />
             </header>
             <NodeCells
-              name={nodeName(node.peer_id, nodes)}
+              name={nodeName(node.peerId, nodes)}
               replicas={replicas}
               names={map.databases}
               most={most}
@@ -125,7 +124,7 @@ const Nodes = ({ map, nodes, isWhole }: NodesProps): JSX.Element => {
 /** Rows of equal length: six nodes are three and three, not four and two. */
 const acrossFor = (count: number): number => Math.ceil(count / Math.ceil(count / 4))
 
-const NO_REPLICAS: NodeReplicas = { peer_id: '', databases: [], states: '' }
+const NO_REPLICAS: NodeReplicas = { peerId: '', databases: [], states: '' }
 
 const describeStates = (states: string, isWhole: boolean): string => {
   const counts = { awake: countOf(states, 'L', 'a'), starting: countOf(states, 'w'), down: countOf(states, 'x') }

@@ -176,7 +176,7 @@ test('a branch of the past comes from the store, with the settings of a branch, 
   try {
     await makeRows(other, 'shop', [1, 2])
     const shop = await other.httpClient().database('shop')
-    await shop.changeSettings({ protected: true, expires_at: '1h' })
+    await shop.changeSettings({ protected: true, expiresAt: '1h' })
     await other.httpClient().backups.create('shop')
     const at = new Date()
     await eventually('the clock has moved on', () => Date.now() > at.getTime() + 10)

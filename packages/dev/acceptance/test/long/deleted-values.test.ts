@@ -39,7 +39,7 @@ test.each([0, 1, 2])('a purge of a sleeping database at node %i leaves no delete
   const name = `purged-${node}`
   await makeAndDelete(name)
   // One of them is beyond its size limit.
-  if (node === 1) await (await cluster.client(0).database(name)).changeSettings({ max_size: 16_384 })
+  if (node === 1) await (await cluster.client(0).database(name)).changeSettings({ maxSize: 16_384 })
   await hibernate(cluster, 0, name)
   await (await cluster.client(node).database(name)).purgeHistory()
   const files = readdirSync(store, { recursive: true, encoding: 'utf8' }).filter(
@@ -61,7 +61,7 @@ test('a purge leaves no deleted value on a node, and keeps all writes, settings 
   const db = await client.database('busy')
   await db.transaction([`INSERT INTO notes VALUES ('${SECRET}')`, 'DELETE FROM notes WHERE rowid > 2'])
   await db.execute('CREATE TABLE counted (n)')
-  const settings = await db.changeSettings({ expires_at: '2d', labels: { plan: 'gold' } })
+  const settings = await db.changeSettings({ expiresAt: '2d', labels: { plan: 'gold' } })
   const { token } = await cluster.ask(0, { op: 'createToken', database: 'busy', scope: 'read' })
   await cluster.ask(0, { op: 'export', database: 'busy', format: 'sqlite' })
   let [isPurged, written] = [false, 0]

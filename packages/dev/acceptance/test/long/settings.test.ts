@@ -122,7 +122,7 @@ test('the settings of a sleeper reach the store by themselves, and come back wit
     hibernation_timeout: '1m30s',
     labels: { plan: 'free' },
   }
-  await eventually('they change', () => books.changeSettings({ hibernation_timeout: '90s', labels: { plan: 'free' } }))
+  await eventually('they change', () => books.changeSettings({ hibernationTimeout: '90s', labels: { plan: 'free' } }))
   await eventually('the store has them', async () => {
     const records = (await readdir(store, { recursive: true })).filter((path) => /demo_books\/.*\.json$/.test(path))
     const texts = await Promise.all(records.map((path) => readFile(join(store, path), 'utf8')))

@@ -78,7 +78,7 @@ export const describeBalancer = (of: () => TestCluster): void =>
       }
       await eventually('each node has three replicas', isEven, LIMIT)
       await expectNoMove()
-      expect(await (await client.database('asleep0')).status()).toMatchObject({ status: 'hibernating', replicas_up: 3 })
+      expect(await (await client.database('asleep0')).status()).toMatchObject({ status: 'hibernating', replicasUp: 3 })
 
       const leader = await leaderOf(cluster, 0, 'busy0')
       const holders = await placedOn(cluster, 0, 'busy0')

@@ -78,7 +78,6 @@ export const describeLists = (of: () => TestCluster): void =>
         expect(await databases.list({ labels: { plan: 'pro', region: 'eu' } })).toEqual(['tenant-a'])
         expect(await databases.listPage({ pattern: '*-b' })).toEqual({
           databases: ['tenant-b'],
-          next_cursor: null,
           nextCursor: null,
         })
       }

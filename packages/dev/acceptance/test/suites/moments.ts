@@ -133,7 +133,7 @@ export const describeMoments = (of: () => TestCluster, store: SwitchedStore): vo
       })
       expect(await restoredRows(cluster, 'notes', { at })).toEqual([1, 2])
 
-      expect(await backups.create('notes')).toMatchObject({ is_new: true })
+      expect(await backups.create('notes')).toMatchObject({ isNew: true })
       await writeSoon(cluster, 0, 'notes', 3)
       expect(await restoredRows(cluster, 'notes', { at: await now() })).toEqual([1, 2, 3])
       expect(await backups.check('notes')).toMatchObject({ damaged: [], gaps: [] })

@@ -238,7 +238,7 @@ export const manage = async (client: Client, name: string): Promise<void> => {
   await database.changeSettings({ protected: true })
   await expect(client.databases.delete(name)).rejects.toMatchObject({ code: 'DATABASE_PROTECTED' })
   await database.changeSettings({ protected: false })
-  await client.backups.restore(name, { replace: true, at: backup?.taken_at })
+  await client.backups.restore(name, { replace: true, at: backup?.takenAt })
   expect(await rowsOf(client, name)).toEqual([1, 2])
   expect(await rowsOf(client, branch)).toEqual([1, 2, 3])
   for (const one of [name, branch]) await client.databases.delete(one)

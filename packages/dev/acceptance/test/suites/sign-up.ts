@@ -29,7 +29,7 @@ export const describeSignUps = (of: () => TestCluster): void =>
       client = cluster.httpClient()
       const template = await client.database('template')
       await template.transaction(['CREATE TABLE plans (name TEXT)', "INSERT INTO plans VALUES ('free'), ('pro')"])
-      await template.changeSettings({ max_size: '8MiB', protected: true, labels: { role: 'template' } })
+      await template.changeSettings({ maxSize: '8MiB', protected: true, labels: { role: 'template' } })
     })
 
     const handleOf = (name: string) => client.database(name, { open: false })
@@ -37,14 +37,14 @@ export const describeSignUps = (of: () => TestCluster): void =>
       (await (await handleOf(name)).query('SELECT name FROM plans', [], { peek: true })).values
 
     describe('a sign-up', () => {
-      const acme = { from: 'template', labels: { plan: 'pro' }, settings: { expires_at: '30d' }, owner: 'user-1' }
+      const acme = { from: 'template', labels: { plan: 'pro' }, settings: { expiresAt: '30d' }, owner: 'user-1' }
 
       test('has the rows and the limit of its template and its own labels, and a repeat changes nothing', async () => {
         const both = await Promise.all([0, 1].map((node) => cluster.client(node).databases.create('acme', acme)))
         expect(both.map(({ created }) => created).sort()).toEqual([false, true])
         const database = await handleOf('acme')
         const settings = await database.settings()
-        expect(settings).toMatchObject({ max_size: 8 * 2 ** 20, protected: false, expires_at: expect.any(String) })
+        expect(settings).toMatchObject({ maxSize: 8 * 2 ** 20, protected: false, expiresAt: expect.any(String) })
         expect(settings.labels).toEqual({ plan: 'pro' })
         await database.execute("INSERT INTO plans VALUES ('own')")
         await database.changeSettings({ labels: { plan: 'free' } })
@@ -65,7 +65,7 @@ export const describeSignUps = (of: () => TestCluster): void =>
         [
           'a limit below the size of the template',
           'new',
-          { from: 'template', settings: { max_size: 1 } },
+          { from: 'template', settings: { maxSize: 1 } },
           'DATABASE_FULL',
         ],
         ['a bad label', 'new', { labels: { 'a b': '' } }, 'INVALID_VALUE'],
@@ -75,7 +75,7 @@ export const describeSignUps = (of: () => TestCluster): void =>
           { labels: Object.fromEntries([...'abcdefghijklmnopq'].map((key) => [key, ''])) },
           'INVALID_VALUE',
         ],
-        ['a database that never sleeps', 'new', { settings: { hibernation_timeout: 0 } }, 'INVALID_VALUE'],
+        ['a database that never sleeps', 'new', { settings: { hibernationTimeout: 0 } }, 'INVALID_VALUE'],
         ['a key that has expired', 'new', { key: { expiresAt: new Date(0) } }, 'INVALID_VALUE'],
         ['an empty owner', 'new', { owner: '' }, 'INVALID_REQUEST'],
       ])('with %s is refused', async (_, name, options, code) => {
@@ -112,7 +112,7 @@ export const describeSignUps = (of: () => TestCluster): void =>
           name: 'app',
           scope: 'write',
           database: 'anonymous',
-          expires_at: '2100-01-01T00:00:00.000Z',
+          expiresAt: '2100-01-01T00:00:00.000Z',
         })
         await expect(withKey('anonymous')).rejects.toMatchObject({ code: 'CONFLICT' })
         await withKey('owned', 'user-1')
@@ -149,7 +149,7 @@ export const describeSignUps = (of: () => TestCluster): void =>
           code: 0,
           stdout: expect.stringMatching(/^shop is created\n.* dbc_\w+\n$/),
         })
-        const same = { from: 'template', owner: 'user-3', settings: { max_size: 2 ** 20 }, labels: { plan: 'pro' } }
+        const same = { from: 'template', owner: 'user-3', settings: { maxSize: 2 ** 20 }, labels: { plan: 'pro' } }
         expect(await client.databases.create('shop', same)).toMatchObject({ created: false })
         expect(await run('branch demo_shop pr --label pr=17 --label by=ci')).toMatchObject({ code: 0 })
         expect((await (await handleOf('pr')).settings()).labels).toEqual({ branch_of: 'shop', pr: '17', by: 'ci' })
@@ -161,7 +161,7 @@ export const describeSignUps = (of: () => TestCluster): void =>
       const optionsOf = (name: string) => ({
         from: 'template',
         labels: { customer: name },
-        settings: { max_size: '2MiB' },
+        settings: { maxSize: '2MiB' },
         owner: name,
       })
       const seen = { lost: 0, restarts: 0, onMajority: 0, glimpses: 0 }
@@ -199,7 +199,7 @@ export const describeSignUps = (of: () => TestCluster): void =>
           isLast = isOver()
           const settings = await database.settings().catch(() => undefined)
           if (settings === undefined) continue
-          expect(settings).toMatchObject({ max_size: 2 * 2 ** 20, labels: { customer: name } })
+          expect(settings).toMatchObject({ maxSize: 2 * 2 ** 20, labels: { customer: name } })
           // Two replicas may have no majority now.
           const plans = await plansOf(name).catch((error: { code: string }) =>
             error.code.startsWith('SQL') ? error : undefined,
@@ -218,8 +218,8 @@ export const describeSignUps = (of: () => TestCluster): void =>
         })
         const [{ created, database, key }] = await Promise.all([ended, watch(name, () => isOver)])
         expect([name, created]).toEqual([name, true])
-        const { cluster_id, replicas } = await eventually(`${name} has a status`, () => database.status())
-        clusterIds.set(name, cluster_id)
+        const { clusterId, replicas } = await eventually(`${name} has a status`, () => database.status())
+        clusterIds.set(name, clusterId)
         keys.set(name, key?.key ?? '')
         if (replicas.length === 2) seen.onMajority += 1
       }
@@ -258,8 +258,8 @@ export const describeSignUps = (of: () => TestCluster): void =>
           expect(await client.databases.list({ prefix: 'customer-' })).toEqual([...names].sort())
           for (const name of names) {
             const { created, database } = await client.databases.create(name, optionsOf(name))
-            const { cluster_id, replicas } = await database.status()
-            expect([name, created, cluster_id, replicas.length]).toEqual([name, false, clusterIds.get(name), 3])
+            const { clusterId, replicas } = await database.status()
+            expect([name, created, clusterId, replicas.length]).toEqual([name, false, clusterIds.get(name), 3])
             expect(await client.keys.list({ database: name })).toHaveLength(1)
             for (const { index } of cluster.nodes) {
               const statement = { sql: 'SELECT name FROM plans' }

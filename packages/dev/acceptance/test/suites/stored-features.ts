@@ -19,7 +19,7 @@ export const writeFeatures = async (access: Access): Promise<void> => {
   expect(await http.post('create', json)).toMatchObject({ status: 200 })
   const client = createClient(access)
   const database = await client.database(FEATURES)
-  await database.changeSettings({ integer_arguments: true })
+  await database.changeSettings({ integerArguments: true })
   await database.execute('CREATE TABLE docs (id INTEGER PRIMARY KEY, uid DEFAULT (uuid()), rank TEXT, e F32_BLOB(2))')
   await client.backups.create(FEATURES)
   await database.execute('CREATE INDEX near ON docs (libsql_vector_idx(e))')
@@ -34,7 +34,7 @@ export const writeFeatures = async (access: Access): Promise<void> => {
 export const expectFeatures = async (access: Access): Promise<void> => {
   const [client, customer] = [createClient(access), createClient({ url: access.url, apiKey: CUSTOMER.key })]
   const database = await customer.database(FEATURES)
-  expect(await database.settings()).toMatchObject({ integer_arguments: true })
+  expect(await database.settings()).toMatchObject({ integerArguments: true })
   expect(await client.keys.list()).toContainEqual(expect.objectContaining({ id: CUSTOMER.id, name: 'first' }))
   await database.execute("INSERT INTO docs (rank, e) VALUES ('3', vector32('[4,4]'))", [], { idempotencyKey: 'third' })
   const { rows } = await database.query(ALL_ROWS)

@@ -24,7 +24,7 @@ export const writeHistories = async ({ access, store }: StoredNetwork, { hasPack
   await client.backups.create(asleep.name)
   await asleep.execute('CREATE INDEX by_name ON people (name)')
   await asleep.hibernate()
-  expect(await client.backups.create(asleep.name)).toMatchObject({ is_new: true, backup: { image: true } })
+  expect(await client.backups.create(asleep.name)).toMatchObject({ isNew: true, backup: { image: true } })
   await asleep.branch('of-branch')
   await client.backups.restore(asleep.name, { as: 'of-restore' })
   await client.databases.import('of-import', new Blob([`${SCHEMA};`]))

@@ -34,7 +34,7 @@ export const writeLives = async ({ access }: StoredNetwork): Promise<void> => {
     await (await client.database(database)).transaction(TOKENS)
   }
   const { backup } = await client.backups.create('replaced')
-  await client.backups.restore('replaced', { replace: true, at: backup?.taken_at })
+  await client.backups.restore('replaced', { replace: true, at: backup?.takenAt })
 
   await (await client.database('reused')).branch('reused-before', { wake: false })
   await client.databases.delete('reused')

@@ -48,7 +48,7 @@ export const expectSleepers = async (network: StoredNetwork): Promise<void> => {
   expect(await Promise.all(SLEEPERS.slice(1).map(numbersOf))).toEqual([[1], [1], [1, 2]])
   const { groups } = await client.databases.behind()
   expect(groups).toMatchObject([{ state: 'different', template: 'template', databases: ['signed-up'] }])
-  expect(await (await open('draft')).diff('template')).toMatchObject({ original_changed: true })
+  expect(await (await open('draft')).diff('template')).toMatchObject({ originalChanged: true })
   for (const name of SLEEPERS) expect(await (await open(name)).status()).toMatchObject({ status: 'hibernating' })
 
   await (await open('blank')).execute('CREATE TABLE rows AS SELECT 3 AS n')

@@ -90,8 +90,8 @@ export const describeVectors = (of: () => TestCluster): void =>
       }
       const files = { file: readFileSync(join(folder, 'libsql.db')), dump: Buffer.from(dump.join('\n')) }
       for (const [name, bytes] of Object.entries(files)) {
-        const { left_out } = await client.databases.import(name, bytes)
-        expect(left_out).toEqual(['libsql_vector_meta_shadow', 'near_shadow'])
+        const { leftOut } = await client.databases.import(name, bytes)
+        expect(leftOut).toEqual(['libsql_vector_meta_shadow', 'near_shadow'])
         expect(await answers(libsql(name))).toEqual(expected)
       }
       const path = join(folder, 'export.db')

@@ -1,4 +1,4 @@
-import { runJob } from '@dbcluster/client'
+import { runJob } from '@dbcluster/client/internal'
 import type { HistoryPage } from '@dbcluster/protocol'
 import type { TestCluster } from '@dbcluster/testkit'
 import { progress } from '../many/progress.js'

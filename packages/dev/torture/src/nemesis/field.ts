@@ -1,4 +1,4 @@
-import type { DatabaseStatusResult } from '@dbcluster/client'
+import type { OperationResults } from '@dbcluster/client'
 import { eventually, type TestGateway } from '@dbcluster/testkit'
 import type { Host } from '../cluster/machine.js'
 import type { Member } from '../cluster/member.js'
@@ -70,7 +70,7 @@ export class Field {
   }
 
   /** What the nodes say of a database; the first response counts. */
-  async status(database: string): Promise<DatabaseStatusResult | undefined> {
+  async status(database: string): Promise<OperationResults['status'] | undefined> {
     for (const { peerId, node } of this.members) {
       if (!node.running) continue
       try {

@@ -113,7 +113,7 @@ export class Backups {
     const takenAt = await this.#record({ f: 'backup.create', key: database }, async (client) => {
       const { backup } = await client.backups.create(database, { signal: AbortSignal.timeout(BACKUP_LIMIT_MS) })
       if (!backup) throw new Error('the response names no backup')
-      return backup.taken_at
+      return backup.takenAt
     })
     return { database, takenAt }
   }

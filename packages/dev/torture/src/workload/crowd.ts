@@ -52,7 +52,7 @@ export class Crowd {
       const handles = await openHandles(this.#init.clients, [name])
       await prepareDatabases(handles, { banks: 0, accounts: 0, balance: 0 })
       const [first] = handles.values()
-      if (this.#init.awake.includes(name)) await first?.get(name)?.changeSettings({ hibernation_timeout: '24h' })
+      if (this.#init.awake.includes(name)) await first?.get(name)?.changeSettings({ hibernationTimeout: '24h' })
       this.#handles.set(name, handles)
     }, CREATIONS_AT_ONCE)
   }

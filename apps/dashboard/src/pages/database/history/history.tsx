@@ -191,7 +191,7 @@ interface TimelineProps {
 }
 
 const Timeline = ({ page, onChoose }: TimelineProps): JSX.Element => {
-  const mayCreate = useSession().who.may_create
+  const mayCreate = useSession().who.mayCreate
   return (
     <ol class="timeline" aria-label="Writes, the newest first">
       {timelineOf(page).map((item) =>

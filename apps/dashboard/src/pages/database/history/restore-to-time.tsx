@@ -101,19 +101,19 @@ const readPreview = async (
     (error: unknown) => (isDbClusterError(error) && error.code === 'BACKUPS_OFF' ? undefined : Promise.reject(error)),
   )
   // The last moment of an ended generation may also be the first of the next one.
-  return { ...preview, at: preview.has_ended ? wanted : preview.time, writes }
+  return { ...preview, at: preview.hasEnded ? wanted : preview.time, writes }
 }
 
-const Outcome = ({ of: { time, notes, is_present, writes } }: { readonly of: Preview }): JSX.Element => {
+const Outcome = ({ of: { time, notes, isPresent, writes } }: { readonly of: Preview }): JSX.Element => {
   const [last] = writes?.kept.entries ?? []
   const lost = writes?.lost.entries.filter(({ outcome }) => outcome === 'applied' || outcome === 'unknown') ?? []
   const rows = lost.reduce((sum, write) => sum + (write.rows ?? 0), 0)
   const isPartial = writes !== undefined && (writes.lost.cursor !== null || writes.lost.gaps.length > 0)
   return (
     <>
-      <Notice tone={notes.length > 0 || is_present ? 'warning' : 'good'}>
+      <Notice tone={notes.length > 0 || isPresent ? 'warning' : 'good'}>
         <strong>You get the state of {formatTime(time)}</strong> <small>{time}</small>
-        {is_present && <p>That is the present state: no write has followed.</p>}
+        {isPresent && <p>That is the present state: no write has followed.</p>}
         {notes.map((note) => (
           <p key={note}>{asSentence(note)}</p>
         ))}

@@ -47,7 +47,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
     await model.write(name)
     let at = new Date()
     await soon(`${name} has a backup`, async () => {
-      at = new Date(String((await backups.create(name)).backup?.taken_at))
+      at = new Date(String((await backups.create(name)).backup?.takenAt))
     })
     await run(model, name)
     await model.rest()

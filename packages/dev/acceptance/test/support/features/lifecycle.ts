@@ -1,3 +1,4 @@
+import { toCamelCase } from '@dbcluster/client/internal'
 import type { Settings } from '@dbcluster/protocol'
 import { pick } from '../chance.js'
 import { isFilled, newStates } from './state.js'
@@ -36,7 +37,7 @@ export const backUp: Step['plan'] = ({ name, state, life, backups }) => {
   return {
     send: async ({ client }) => {
       const { backup } = await client.backups.create(name)
-      backups.push({ at: new Date(String(backup?.taken_at)), state, life })
+      backups.push({ at: new Date(String(backup?.takenAt)), state, life })
     },
   }
 }
@@ -56,6 +57,6 @@ export const configure: Step['plan'] = ({ state, chance, stamp }) => {
   return {
     text: JSON.stringify(change),
     after: [{ ...state, settings: { ...settings, ...change, labels: { ...settings.labels, ...change.labels } } }],
-    send: ({ db }) => db.changeSettings(change),
+    send: ({ db }) => db.changeSettings(toCamelCase(change)),
   }
 }

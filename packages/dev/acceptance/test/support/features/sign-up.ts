@@ -1,3 +1,4 @@
+import { toCamelCase } from '@dbcluster/client/internal'
 import { isFilled, NO_SETTINGS, newStates } from './state.js'
 import { type Step, wakes } from './step.js'
 
@@ -13,7 +14,13 @@ export const signUp: Step['plan'] = (scene) => {
   const labels = { plan: String(stamp) }
   const own = chance.happens(0.5) ? { max_size: 2 ** 24 + stamp, protected: chance.happens(0.3) } : {}
   const settings = { ...NO_SETTINGS, max_size: template?.settings.max_size ?? null, ...own, labels }
-  const options = { from: template && scene.name, labels, settings: own, owner: `user-${stamp}`, timeoutMs: TIMEOUT_MS }
+  const options = {
+    from: template && scene.name,
+    labels,
+    settings: toCamelCase<object>(own),
+    owner: `user-${stamp}`,
+    timeoutMs: TIMEOUT_MS,
+  }
   const repeats = chance.happens(0.5)
   return {
     target: name,

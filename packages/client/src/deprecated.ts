@@ -1,4 +1,0 @@
-import type { OperationResults } from '@dbcluster/protocol/client'
-
-/** @deprecated Use `JobStatus`. */
-export type TransferStatus = OperationResults['transfer']
