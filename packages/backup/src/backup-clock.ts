@@ -1,17 +1,7 @@
-import { CLOCK_TOLERANCE_MS, type NetworkClock } from '@dbcluster/base/portable'
+import type { NetworkClock } from '@dbcluster/base/portable'
 
 /** The time of the network, as the backups use it. */
 export type BackupClock = Pick<NetworkClock, 'nowMs' | 'reachedMs' | 'doubtMs' | 'timesOf' | 'settled'>
-
-/** The clock of a node's backups. A program that gives only `nowMs` trusts that clock. */
-export const clockOf = (components: { readonly clock?: BackupClock | undefined; nowMs(): number }): BackupClock =>
-  components.clock ?? {
-    nowMs: () => components.nowMs(),
-    reachedMs: () => components.nowMs(),
-    doubtMs: () => 0,
-    timesOf: (machineMs) => (machineMs <= components.nowMs() + CLOCK_TOLERANCE_MS ? [machineMs] : []),
-    settled: async () => undefined,
-  }
 
 /** For the record of a backup that is dated now: how early it may truly be, if the time of the network is a guess. */
 export const doubtOf = (clock: BackupClock): { readonly not_before_ms?: number } =>

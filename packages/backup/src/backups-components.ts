@@ -25,8 +25,7 @@ export interface BackupsInit {
   readonly keepMs: number
   /** Absent: the node stores only whole copies. */
   readonly history?: HistoryConfig | undefined
-  /** @internal Without it, the node looks each sleeping database up in the store after its start. */
-  readonly sleepers?: StoredSleepers
+  readonly sleepers: StoredSleepers
 }
 
 /** What is copied. */
@@ -56,40 +55,36 @@ export interface BackupsComponents {
   network(): OwnNetwork | undefined
   /** Databases that this node can copy: those with a replica here, and what is left of deleted and replaced ones. */
   subjects(): Promise<readonly Subject[]>
-  /** The same in two parts, so that the schedule need not read all sleeping databases each time. @default it reads `subjects` */
-  readonly followed?: Required<Pick<KeeperComponents, 'subjects' | 'changes'>>
+  /** The same in two parts, so that the schedule need not read all sleeping databases each time. */
+  readonly followed: Pick<KeeperComponents, 'subjects' | 'changes'>
   /**
    * Copies a database as it is now to a new file, or as it was in the end.
    * @returns undefined when this node's replica may lack something
    */
   copy(wanted: WantedCopy, file: string, signal: AbortSignal): Promise<CopiedDatabase | undefined>
   /** Describes a database for its first image. Undefined unless the name still belongs to the one from this seed. */
-  aboutSeeded?(database: string, seed: string): AboutCopy | undefined
-  /**
-   * The position of the replica on this node, if a majority confirms now that it has all writes, and this node reaches a majority of the roster.
-   * Without it, a node does not notice that a database was set back to before its backups. @internal
-   */
-  confirm?(database: string): Promise<CopyPosition | undefined>
-  /** For each member of the roster, where its log of an ended cluster ends. Without it, such a log that was set back passes for a stale one. @internal */
-  logEndsOf?(clusterId: string, signal: AbortSignal): Promise<readonly LogEnd[]>
-  /** The data version of the replica on this node. Without it and a history, two states at one position pass for the same. @internal */
-  dataVersionOf?(database: string): Promise<number | undefined>
+  aboutSeeded(database: string, seed: string): AboutCopy | undefined
+  /** The position of the replica on this node, if a majority confirms now that it has all writes, and this node reaches a majority of the roster. */
+  confirm(database: string): Promise<CopyPosition | undefined>
+  /** For each member of the roster, where its log of an ended cluster ends. */
+  logEndsOf(clusterId: string, signal: AbortSignal): Promise<readonly LogEnd[]>
+  /** The data version of the replica on this node. */
+  dataVersionOf(database: string): Promise<number | undefined>
   /** Opens a copy and checks it. @throws DbClusterError `FILE_INVALID` when it is damaged */
   checkCopy(file: string, signal: AbortSignal): Promise<void>
   /** @throws DbClusterError `DISK_FULL` unless a file of this size fits into this directory */
   checkRoom(directory: string, bytes: number): Promise<void>
   /** What became of a generation of a database. */
   stateOf(database: string, generation: number): LifeState
-  /** @internal Without it, each cleaning visits all databases. */
-  isAsleep?(database: string): boolean
-  /** The last generation of a name, also if it was deleted. @default the last generation with a backup */
-  generationOf?(database: string): number | undefined
+  isAsleep(database: string): boolean
+  /** The last generation of a name, also if it was deleted. */
+  generationOf(database: string): number | undefined
   /** Absent: the node stores only whole copies. */
   readonly history?: HistorySource | undefined
   readonly logger: Logger
   nowMs(): number
-  /** Its `nowMs` is the one above. Without it, that one clock decides what is deleted. @internal */
-  readonly clock?: BackupClock | undefined
+  /** Its `nowMs` is the one above. */
+  readonly clock: BackupClock
   /** From 0 to 1. */
   random(): number
 }

@@ -94,7 +94,7 @@ export class Backups {
     this.historyReader = this.#history.reader
     const backUp = (subject: Subject, signal: AbortSignal) =>
       subject.clusterId === this.catalog().network ? this.networks.backUp(signal) : this.#copier.backUp(subject, signal)
-    const changes = () => (components.network() && components.followed?.changes()) ?? new Map()
+    const changes = () => (components.network() && components.followed.changes()) ?? new Map()
     const subjects = () => this.#subjects()
     this.#keeper = new BackupKeeper(init, { ...components, sleepers: init.sleepers, subjects, changes, backUp })
     this.#recheck = new Recheck({ keeper: this.#keeper, history: this.#history, sleepers: init.sleepers, catalog })
@@ -290,8 +290,8 @@ export class Backups {
   }
 
   async #subjects(): Promise<readonly Subject[]> {
-    const [network, source] = [this.networks.subjects(), this.#components.followed ?? this.#components]
-    return network.length === 0 ? [] : [...network, ...(await source.subjects())]
+    const network = this.networks.subjects()
+    return network.length === 0 ? [] : [...network, ...(await this.#components.followed.subjects())]
   }
 
   #activeWriter(): HistoryWriter | undefined {

@@ -1,5 +1,4 @@
 import { DbClusterError } from '@dbcluster/protocol'
-import { clockOf } from './backup-clock.js'
 import type { BackupsComponents } from './backups-components.js'
 import type { BackupCatalog } from './catalog/backup-catalog.js'
 import { folderOf } from './catalog/backup-name.js'
@@ -36,7 +35,7 @@ export const eraseExpired = async (
 ): Promise<void> => {
   const { logger } = node
   try {
-    const { count, reason } = await erase(catalog, { beforeMs: clockOf(node).reachedMs() - GRACE_MS }, signal)
+    const { count, reason } = await erase(catalog, { beforeMs: node.clock.reachedMs() - GRACE_MS }, signal)
     if (count > 0) logger.info('The backup store keeps versions of deleted objects', { versions: count, reason })
   } catch (error) {
     signal.throwIfAborted()

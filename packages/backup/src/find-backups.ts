@@ -5,14 +5,12 @@ import type { Backup, Listing } from './catalog/listing.js'
 import { isPurged, lastPurgeOf } from './catalog/purge-mark.js'
 import type { SetBacks } from './catalog/set-backs.js'
 import { unlessDamaged } from './store/store-errors.js'
+import { upgradeBackup } from './upgrader.js'
 
 interface Comparing {
   readonly catalog: BackupCatalog
   readonly setBacks: SetBacks
 }
-
-/** A database without tables has one page, which is smaller than this when it is compressed. */
-const EMPTY_MAX_BYTES = 512
 
 /**
  * Complete backups of one database or of all; those of each database with the oldest state first. If this network has no backup of a
@@ -79,14 +77,7 @@ const ordered = async (catalog: BackupCatalog, byTime: readonly Backup[], signal
     const next = found.at(-1)
     // The backups before one with a table need no check.
     const hadTable = next?.database === backup.database && next.generation === backup.generation && !next.note?.isEmpty
-    found.push(hadTable ? backup : await withEmptiness(catalog, backup, signal))
+    found.push(hadTable ? backup : await upgradeBackup(backup, () => unlessDamaged(catalog.read(backup, signal))))
   }
   return found.reverse()
-}
-
-/** Of a backup without a note, only the record says whether its generation had a table. */
-const withEmptiness = async (catalog: BackupCatalog, backup: Backup, signal: AbortSignal): Promise<Backup> => {
-  if (backup.note !== undefined || backup.storedBytes > EMPTY_MAX_BYTES) return backup
-  const record = await unlessDamaged(catalog.read(backup, signal))
-  return record?.schema_version === 0 ? { ...backup, note: { beganAtMs: backup.takenAtMs, isEmpty: true } } : backup
 }

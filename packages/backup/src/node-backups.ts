@@ -14,7 +14,6 @@ import { lifeIdOf } from '@dbcluster/protocol/internal'
 import { Backups } from './backups.js'
 import type { BackupsComponents, BackupsInit, CopiedDatabase } from './backups-components.js'
 import type { AboutCopy } from './catalog/backup-record.js'
-import { earlierEntriesOf } from './encryption/earlier-entries.js'
 import { EncryptedStore } from './encryption/encrypted-store.js'
 import type { HistoryComponents } from './history/write/components.js'
 import type { HistorySource } from './history/write/context.js'
@@ -26,6 +25,7 @@ import { StoredSleepers } from './schedule/stored-sleepers.js'
 import { beganEmpty, isAsleep, subjectsOf } from './schedule/subjects-of.js'
 import { KnownStore } from './store/known-store.js'
 import { recallStore } from './store/store-identity.js'
+import { earlierEntriesOf } from './upgrader.js'
 
 /** A share can be unmounted at any moment. A bucket cannot, and each request to it has a price. */
 const BUCKET_TRUST_MS = 60_000
@@ -43,24 +43,21 @@ export interface NodeBackupsInit extends Pick<BackupsInit, 'intervalMs' | 'keepM
 /** What the node knows of its network. */
 interface Coordinator {
   readonly roster: Roster | undefined
-  /** Without it, the store gets no identity. */
-  readonly level?: number
   /** Puts the id of the store into this node's record. */
-  announceStore?(id: string): void
+  announceStore(id: string): void
   databases(prefix: string): readonly DatabaseRecord[]
   /** Also that of a deleted database. */
   record(name: string): DatabaseRecord | undefined
   nodes(): readonly NodeRecord[]
   keys(): readonly KeyRecord[]
-  /** Without it, each check for due backups reads all records, and there is no history. */
-  onChanged?(listener: (change: MetadataChange) => void): unknown
-  /** Asks the replicas of a database whether it sleeps. Without it, no sleeping replica counts as complete in the history. */
-  ask?(question: {
+  onChanged(listener: (change: MetadataChange) => void): unknown
+  /** Asks the replicas of a database whether it sleeps. */
+  ask(question: {
     readonly kind: 'proveAsleep'
     readonly name: string
   }): Promise<{ readonly proof?: { readonly lastIndex: number } | undefined }>
   /** Revokes or narrows a key that has returned with a disk. @internal */
-  ask?(request: { readonly kind: 'putKey'; readonly id: string; readonly without?: string }): Promise<unknown>
+  ask(request: { readonly kind: 'putKey'; readonly id: string; readonly without?: string }): Promise<unknown>
 }
 
 /** A replica whose database was deleted or replaced. */
@@ -81,16 +78,10 @@ interface RemovedReplica {
 }
 
 /** The parts of a node that its backups use. */
-export interface NodeBackupsComponents extends StoreComponents, Pick<BackupsComponents, 'checkRoom'> {
+export interface NodeBackupsComponents
+  extends StoreComponents,
+    Pick<BackupsComponents, 'checkRoom' | 'confirm' | 'dataVersionOf' | 'logEndsOf' | 'clock'> {
   readonly coordinator: Coordinator
-  /** @internal */
-  readonly confirm?: BackupsComponents['confirm']
-  /** @internal */
-  readonly dataVersionOf?: BackupsComponents['dataVersionOf']
-  /** @internal */
-  readonly logEndsOf?: BackupsComponents['logEndsOf']
-  /** @internal */
-  readonly clock?: BackupsComponents['clock']
   /**
    * Copies a database. Resolves to undefined if the replica on this node may lack something. With `asImage`, the copy of an awake
    * database is exactly the state at its position, and the result says `isImage`. That of a sleeping one always is.
@@ -108,13 +99,12 @@ export interface NodeBackupsComponents extends StoreComponents, Pick<BackupsComp
   }
   readonly removedReplicas: {
     list(): Promise<readonly RemovedReplica[]>
-    verify?(file: string, signal: AbortSignal): Promise<boolean>
+    verify(file: string, signal: AbortSignal): Promise<boolean>
   }
   readonly peerId: string
-  /** Whether another member answers its health checks. @default all do @internal */
-  isUp?(peerId: string): boolean
-  /** Absent: the node stores only whole copies. */
-  readonly history?: HistoryComponents | undefined
+  /** Whether another member answers its health checks. */
+  isUp(peerId: string): boolean
+  readonly history: HistoryComponents
 }
 
 /** Opens the store, and connects {@link Backups} to a node. @throws DbClusterError `KEY_MISSING`, `KEY_INVALID` */
@@ -122,12 +112,13 @@ export const createNodeBackups = async (
   { dataDir, store, encryption, intervalMs, keepMs, history }: NodeBackupsInit,
   components: NodeBackupsComponents,
 ): Promise<Backups> => {
-  const { coordinator, copies, removedReplicas, checkRoom, confirm, dataVersionOf, peerId, logger } = components
+  const { coordinator, copies, removedReplicas, checkRoom, confirm, dataVersionOf, logEndsOf, clock, peerId, logger } =
+    components
   const ended = async (): Promise<readonly Subject[]> =>
     (await removedReplicas.list()).map((replica) => subjectOfRemoved(replica, coordinator.record(replica.name)))
-  const follower = coordinator.onChanged && new MetadataFollower(peerId, () => coordinator.databases(''))
-  coordinator.onChanged?.((change) => follower?.onChange(change))
-  const version = components.history && { sqlite_version: components.history.sqliteVersion }
+  const follower = new MetadataFollower(peerId, () => coordinator.databases(''))
+  coordinator.onChanged((change) => follower.onChange(change))
+  const version = { sqlite_version: components.history.sqliteVersion }
   const opened = await openBackupStore(store, components)
   const keys = encryption && (await readBackupKeys(encryption.keyFile, components))
   const isSameStore = (await recallStore(dataDir, opened.place).catch(() => undefined)) !== undefined
@@ -141,14 +132,14 @@ export const createNodeBackups = async (
     dataDir,
     trustMs: 'directory' in store ? 0 : BUCKET_TRUST_MS,
     idsOfPeers: () => storesOfPeers(coordinator, peerId),
-    onUsed: (id) => coordinator.announceStore?.(id),
+    onUsed: (id) => coordinator.announceStore(id),
     logger,
   })
   const sleepers = new StoredSleepers(join(dataDir, 'backup-sleepers.json'), logger)
   await (isSameStore ? sleepers.load() : sleepers.clear())
   const backups = new Backups(
     {
-      store: coordinator.level === undefined ? encrypted : known,
+      store: known,
       intervalMs,
       keepMs,
       history,
@@ -156,8 +147,8 @@ export const createNodeBackups = async (
       sleepers,
     },
     {
-      network: () => ownNetwork(components, follower?.revision),
-      ...(follower && { followed: { subjects: ended, changes: () => follower.takeChanges() } }),
+      network: () => ownNetwork(components, follower.revision),
+      followed: { subjects: ended, changes: () => follower.takeChanges() },
       subjects: async () => [...subjectsOf(coordinator.databases(''), peerId), ...(await ended())],
       copy: async ({ database, endedCluster, asImage }, file, signal) => {
         const record = coordinator.record(database)
@@ -178,21 +169,21 @@ export const createNodeBackups = async (
       isAsleep: (database) => isAsleep(coordinator.record(database)),
       checkCopy: (file, signal) => copies.checkCopy(file, { signal }),
       checkRoom,
-      ...(confirm && { confirm }),
-      ...(dataVersionOf && { dataVersionOf }),
-      ...(components.logEndsOf && { logEndsOf: components.logEndsOf }),
+      confirm,
+      dataVersionOf,
+      logEndsOf,
       stateOf: (database, generation) => {
         const record = coordinator.record(database)
         if (record === undefined || record.decree.generation < generation) return 'unknown'
         return record.decree.generation > generation || record.deleted ? 'ended' : 'living'
       },
       logger,
-      nowMs: components.clock?.nowMs ?? Date.now,
-      clock: components.clock,
+      nowMs: clock.nowMs,
+      clock,
       random: Math.random,
     },
   )
-  coordinator.onChanged?.(({ record }) => record && backups.networks.recent.onChange(record, peerId))
+  coordinator.onChanged(({ record }) => record && backups.networks.recent.onChange(record, peerId))
   return backups
 }
 
@@ -206,9 +197,8 @@ const subjectOfRemoved = ({ name, ...replica }: RemovedReplica, record: Database
 const historySourceOf = (
   { coordinator, history, peerId, clock }: NodeBackupsComponents,
   ended: HistorySource['ended'],
-): HistorySource | undefined => {
-  if (history === undefined || coordinator.onChanged === undefined) return undefined
-  const follower = new MetadataFollower(peerId, () => coordinator.databases(''), clock?.nowMs)
+): HistorySource => {
+  const follower = new MetadataFollower(peerId, () => coordinator.databases(''), clock.nowMs)
   coordinator.onChanged((change) => follower.onChange(change))
   return {
     ...history,
@@ -220,7 +210,7 @@ const historySourceOf = (
     },
     labelOf: (id) => nodeLabel(id, coordinator.nodes().find((node) => node.peerId === id)?.info.value.name),
     confirmAsleep: async (name) =>
-      (await coordinator.ask?.({ kind: 'proveAsleep', name }).catch(() => undefined))?.proof?.lastIndex,
+      (await coordinator.ask({ kind: 'proveAsleep', name }).catch(() => undefined))?.proof?.lastIndex,
   }
 }
 
@@ -238,7 +228,7 @@ const copyEnded = async (
   { file, signal }: { readonly file: string; readonly signal: AbortSignal },
 ): Promise<CopiedDatabase | undefined> => {
   const replica = (await removedReplicas.list()).find(({ clusterId }) => clusterId === endedCluster)
-  if (replica === undefined || (await removedReplicas.verify?.(replica.file, signal)) === false) return undefined
+  if (replica === undefined || !(await removedReplicas.verify(replica.file, signal))) return undefined
   const { clusterId: cluster_id, generation, removedAtMs, position, settings, bytes } = replica
   await checkRoom(dirname(file), bytes)
   await copies.copyDatabase(replica.file, file, { signal })
@@ -264,6 +254,6 @@ const aboutOf = (record: DatabaseRecord, settings: SettingValues = {}): AboutCop
   }
 }
 
-/** Run 0 is left out, because earlier releases would take such a record for damaged. */
+/** Run 0 is left out, because the schema of a record has no such run. */
 const asleep = ({ asleepSinceRun = 0 }: { readonly asleepSinceRun?: number }): Pick<AboutCopy, 'asleep_since_run'> =>
   asleepSinceRun === 0 ? {} : { asleep_since_run: asleepSinceRun }

@@ -17,6 +17,8 @@ const createKeeper = (
     { intervalMs: 60 * MINUTE_MS },
     {
       subjects: async () => subjects,
+      changes: () => new Map(),
+      sleepers: { take: () => undefined, save: async () => undefined },
       backUp: async (subject) => backUp(subject),
       logger,
       nowMs: () => clock.nowMs,

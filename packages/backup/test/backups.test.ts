@@ -11,6 +11,7 @@ import {
   DATABASE,
   DAY_MS,
   fetchContent,
+  ownNetworkOf,
   signal,
   writeContent,
 } from './support/backup-node.js'
@@ -162,8 +163,7 @@ describe('the last backup', () => {
 test('a rebuilt network finds the backups of the old one, also behind an empty database, and leaves them alone', async () => {
   await backUp()
   await backUp({ day: 110, content: 2 })
-  const content = { nodes: [], databases: [], keys: [] }
-  backups = nodeWith({ network: () => ({ id: 'b'.repeat(32), rank: 0, content: () => content }) })
+  backups = nodeWith({ network: () => ownNetworkOf('b'.repeat(32)) })
   await backUp({ day: 120, content: 0 })
   expect(await cleanOn(900)).toEqual([100, 110, 120])
   expect(await restored()).toBe(2)
@@ -193,8 +193,7 @@ test.each([0, 5])(
     await backUp({ day: 101, content: 2 })
     now.day = 200
     let isAdmitted = false
-    const content = () => ({ nodes: [], databases: [], keys: [] })
-    const restarted = nodeWith({ network: () => (isAdmitted ? { id, rank: 0, content } : undefined) })
+    const restarted = nodeWith({ network: () => (isAdmitted ? ownNetworkOf(id) : undefined) })
     const cleanings = jest.spyOn(restarted, 'deleteExpired')
     jest.useFakeTimers({ doNotFake: ['setImmediate', 'nextTick'] })
     try {

@@ -6,11 +6,11 @@ import { describe, expect, test } from '@jest/globals'
 import { Decrypter } from 'age-encryption'
 import { encryptedSize } from '../src/encryption/age.js'
 import { type BackupKeys, createBackupKey, parseBackupKeys } from '../src/encryption/backup-keys.js'
-import { earlierEntriesOf } from '../src/encryption/earlier-entries.js'
 import { ALLOWANCE, EncryptedStore, keyMarkOf } from '../src/encryption/encrypted-store.js'
 import type { BackupStore } from '../src/store/backup-store.js'
 import { readBytes, writeBytes } from '../src/store/small-entries.js'
 import { encryptAll } from '../src/tasks/encrypt-all.js'
+import { earlierEntriesOf } from '../src/upgrader.js'
 import { DATABASE, HOUR_MS, signal } from './support/backup-node.js'
 import { MemoryStore, storeIsDown } from './support/memory-store.js'
 import { HistoryNetwork } from './support/model/history-network.js'
@@ -124,13 +124,6 @@ test('a node allows earlier entries once, and only if it has used the store with
   await first?.onAllowed()
   expect(await start(true, true)).toBeUndefined()
   rmSync(dataDir, { recursive: true })
-})
-
-test('nothing is written while a node could not read it', async () => {
-  const raw = new MemoryStore()
-  const store = new EncryptedStore(raw, { keys: oldKeys, mayEncrypt: () => false })
-  await expect(put(store, Buffer.from('secret'))).rejects.toMatchObject({ hint: expect.stringContaining('upgrade') })
-  expect(raw.entries.size).toBe(0)
 })
 
 describe('a key file', () => {

@@ -2,8 +2,18 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from '@jest/globals'
-import { createNodeBackups, type NodeBackupsComponents } from '../src/index.js'
-import { aboutOf, DATABASE, HOUR_MS, KEEP_MS, logger, NETWORK, signal, writeContent } from './support/backup-node.js'
+import { createNodeBackups } from '../src/index.js'
+import {
+  aboutOf,
+  DATABASE,
+  HOUR_MS,
+  KEEP_MS,
+  logger,
+  NETWORK,
+  nodeComponentsOf,
+  signal,
+  writeContent,
+} from './support/backup-node.js'
 
 const dataDir = mkdtempSync(join(tmpdir(), 'dbcluster-ended-'))
 afterAll(() => rmSync(dataDir, { recursive: true }))
@@ -15,7 +25,10 @@ test('the last backup of a replaced database has its own foreign keys, and the s
   const roster = { networkId: NETWORK, members: [{ peerId: 'a' }] }
   const components = {
     coordinator: { roster, record: () => ({ name: DATABASE, decree }), databases: none, nodes: none, keys: none },
-    removedReplicas: { list: () => [{ ...ended, rank: 0, removedAtMs: Date.now() - HOUR_MS, bytes: 4_096 }] },
+    removedReplicas: {
+      list: () => [{ ...ended, rank: 0, removedAtMs: Date.now() - HOUR_MS, bytes: 4_096 }],
+      verify: async () => true,
+    },
     copies: {
       copyDatabase: (_: string, to: string) => writeFileSync(to, Buffer.alloc(4_096, 1)),
       checkCopy: async () => {},
@@ -26,7 +39,7 @@ test('the last backup of a replaced database has its own foreign keys, and the s
   }
   for (const folder of ['store', 'backups']) mkdirSync(join(dataDir, folder))
   const init = { dataDir, store: { directory: join(dataDir, 'store') }, intervalMs: HOUR_MS, keepMs: KEEP_MS }
-  const backups = await createNodeBackups(init, components as unknown as NodeBackupsComponents)
+  const backups = await createNodeBackups(init, nodeComponentsOf(components))
   const [file, settings] = [join(dataDir, 'earlier'), { 'labels.plan': 'pro' }]
   writeContent(file, 1)
   const about = { ...aboutOf(1), cluster_id: ended.clusterId, settings }

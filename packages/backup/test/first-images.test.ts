@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { FirstImages } from '../src/history/write/first-images.js'
-import { aboutOf, logger, signal } from './support/backup-node.js'
+import { aboutOf, logger, signal, trustedClock } from './support/backup-node.js'
 import { storeIsDown } from './support/memory-store.js'
 
 test('files that wait for the store outlast a restart, unless they are damaged or purged', async () => {
@@ -12,7 +12,14 @@ test('files that wait for the store outlast a restart, unless they are damaged o
   const stored: string[] = []
   const start = (isStoreDown: boolean): FirstImages =>
     new FirstImages({
-      ...{ directory, logger, signal, nowMs: Date.now, checkRoom: async () => undefined },
+      ...{
+        directory,
+        logger,
+        signal,
+        clock: trustedClock(Date.now),
+        nowMs: Date.now,
+        checkRoom: async () => undefined,
+      },
       aboutSeeded: (database) => ({ ...aboutOf(1), database }),
       save: async ({ file }) => (isStoreDown ? Promise.reject(storeIsDown()) : stored.push(readFileSync(file, 'utf8'))),
     })

@@ -112,7 +112,7 @@ test('a time after the last segment is exact only if the database has confirmed 
 })
 
 test('a lost segment is a gap until the next image, with the same borders in restores and pages', async () => {
-  world.net.useReports(false)
+  world.net.usePacks(false)
   const [, b, c, d] = await writeFour()
   world.store.entries.delete(segmentOf(c))
   const expectGap = async (to: string | null): Promise<void> => {
@@ -129,7 +129,7 @@ test('a lost segment is a gap until the next image, with the same borders in res
 })
 
 test('a damaged segment fails the restores that need it, and no earlier one', async () => {
-  world.net.useReports(false)
+  world.net.usePacks(false)
   const [, b, , d] = await writeFour()
   world.store.entries.get(segmentOf(d))?.fill(0, 12, 20)
   await expect(world.net.restore(d.afterMs)).rejects.toMatchObject({ code: 'BACKUP_DAMAGED' })
@@ -287,7 +287,7 @@ describe('pages', () => {
   })
 
   test('end with a cursor when their time is over, also if nothing matched, and still reach each write', async () => {
-    world.net.useReports(false)
+    world.net.usePacks(false)
     const writes = await writeFour()
     const searched: number[] = []
     const describe = ({ index }: HistoryRecord) => {

@@ -8,7 +8,16 @@ import { BackupKeeper } from '../src/schedule/backup-keeper.js'
 import type { Subject } from '../src/schedule/backup-plan.js'
 import { StoredSleepers } from '../src/schedule/stored-sleepers.js'
 import { planRound, presenceIn } from '../src/tasks/cleaning-round.js'
-import { createBackups, DAY_MS, HOUR_MS, logger, NETWORK, signal } from './support/backup-node.js'
+import {
+  createBackups,
+  DAY_MS,
+  HOUR_MS,
+  logger,
+  NETWORK,
+  ownNetworkOf,
+  signal,
+  trustedClock,
+} from './support/backup-node.js'
 import { MemoryStore } from './support/memory-store.js'
 
 const folder = mkdtempSync(join(tmpdir(), 'dbcluster-sleepers-'))
@@ -38,7 +47,15 @@ describe('after a start', () => {
       const nextDueMs = database === 'app_c7' ? nowMs + DAY_MS : Number.POSITIVE_INFINITY
       return { rest, currentAtMs: nowMs, backup: backupOf(database), nextDueMs }
     }
-    const components = { sleepers, backUp, logger, subjects: async () => subjects, nowMs: () => nowMs, random: () => 0 }
+    const components = {
+      sleepers,
+      changes: () => new Map(),
+      backUp,
+      logger,
+      subjects: async () => subjects,
+      nowMs: () => nowMs,
+      random: () => 0,
+    }
     const keeper = new BackupKeeper({ intervalMs: HOUR_MS }, components)
     await keeper.look()
     await keeper.stop()
@@ -67,7 +84,11 @@ describe('a cleaning', () => {
   const catalog = new BackupCatalog(store, NETWORK)
   const isAsleep = (name: string): boolean => name !== 'app_c0'
   const roundAt = (nowMs: number) =>
-    planRound(catalog, { isAsleep, network: () => undefined, nowMs: () => nowMs }, signal)
+    planRound(
+      catalog,
+      { isAsleep, clock: trustedClock(() => nowMs), network: () => undefined, nowMs: () => nowMs },
+      signal,
+    )
 
   test('visits each awake database, and the sleepers in turn', async () => {
     const rounds = await Promise.all([0, 6, 12, 18].map((hours) => roundAt(hours * HOUR_MS)))
@@ -97,7 +118,7 @@ test('the record of a large network is made again only after a pause', () => {
   const databases = NAMES.map((name) => ({ name, replication_factor: 3, foreign_keys: true }))
   const content = () => ({ nodes: [], keys: [], databases })
   let nowMs = 0
-  const own = () => ({ id: NETWORK, rank: 0, revision: databases.length, content })
+  const own = () => ({ ...ownNetworkOf(NETWORK, content), revision: databases.length })
   const networks = new NetworkBackups(new MemoryStore(), { own, nowMs: () => nowMs })
   const first = networks.subjects()
   databases.pop()

@@ -34,6 +34,7 @@ const followed = async (count: number) => {
     {
       subjects: async () => [],
       changes: () => follower.takeChanges(),
+      sleepers: { take: () => undefined, save: async () => undefined },
       backUp: async ({ database, generation, rest }) => {
         work.copied.push(`${database}/${generation}`)
         return { rest, currentAtMs: work.nowMs }

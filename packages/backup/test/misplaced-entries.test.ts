@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { NetworkBackups } from '../src/network/network-backups.js'
-import { DATABASE, HOUR_MS, NETWORK, signal } from './support/backup-node.js'
+import { DATABASE, HOUR_MS, NETWORK, ownNetworkOf, signal } from './support/backup-node.js'
 import { useHistoryWorld } from './support/history-world.js'
 
 const world = useHistoryWorld()
@@ -138,7 +138,7 @@ test.each([
 ])('the record of a network under another %s gives no keys', async (_, from, to) => {
   const content = () => ({ nodes: [], databases: [], keys: [{ id: 'k1', revoked: false }] })
   const networkOf = (id: string) =>
-    new NetworkBackups(world.store, { own: () => ({ id, rank: 0, content }), nowMs: () => 1_000 })
+    new NetworkBackups(world.store, { own: () => ownNetworkOf(id, content), nowMs: () => 1_000 })
   await networkOf(NETWORK).backUp(signal)
   move(keysIn('networks/'), from, to)
   await expect(networkOf('b'.repeat(32)).find(undefined, signal)).rejects.toMatchObject(DAMAGED)

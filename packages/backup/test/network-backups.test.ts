@@ -4,10 +4,10 @@ import { join } from 'node:path'
 import { SET_BACK_STEP } from '@dbcluster/protocol/internal'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import { BackupCatalog } from '../src/catalog/backup-catalog.js'
-import { NetworkBackups, type OwnNetwork } from '../src/network/network-backups.js'
+import { NetworkBackups } from '../src/network/network-backups.js'
 import type { NetworkContent } from '../src/network/network-record.js'
 import { DirectoryStore } from '../src/store/directory-store.js'
-import { aboutOf, writeContent } from './support/backup-node.js'
+import { aboutOf, ownNetworkOf, writeContent } from './support/backup-node.js'
 
 const signal = new AbortController().signal
 const key = { id: 'k1', revoked: false }
@@ -23,8 +23,7 @@ afterEach(() => rm(store.place, { recursive: true }))
 
 const networkOf = (id: string, change: Partial<NetworkContent> = {}) => {
   const content = { nodes: [], databases: [users], keys: [key], ...change }
-  const own: OwnNetwork = { id: id.repeat(32), rank: 0, content: () => content }
-  return new NetworkBackups(store, { own: () => own, nowMs: () => nowMs })
+  return new NetworkBackups(store, { own: () => ownNetworkOf(id.repeat(32), () => content), nowMs: () => nowMs })
 }
 const entries = async (): Promise<readonly string[]> => (await store.list('networks', signal)).map((entry) => entry.key)
 

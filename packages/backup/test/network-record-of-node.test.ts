@@ -6,9 +6,9 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import type { KeyGrant, KeyRecord } from '@dbcluster/protocol'
 import { afterAll, expect, test } from '@jest/globals'
-import { createNodeBackups, type NodeBackupsComponents } from '../src/index.js'
+import { createNodeBackups } from '../src/index.js'
 import { NetworkCatalog } from '../src/network/network-catalog.js'
-import { HOUR_MS, KEEP_MS, logger, NETWORK, signal } from './support/backup-node.js'
+import { HOUR_MS, KEEP_MS, logger, NETWORK, nodeComponentsOf, signal } from './support/backup-node.js'
 
 const HASH = `sha256:${'0'.repeat(64)}`
 const dataDir = mkdtempSync(join(tmpdir(), 'dbcluster-record-'))
@@ -24,7 +24,7 @@ test('the second node stores the record at once when the first is down, with the
   const roster = { networkId: NETWORK, members: [{ peerId: 'a' }, { peerId: 'b' }] }
   let isFirstUp = true
   const components = {
-    coordinator: { roster, databases, nodes: none, keys: none },
+    coordinator: { roster, databases, nodes: () => [{ peerId: 'a', info: { value: {} } }] },
     removedReplicas: { list: none },
     isUp: () => isFirstUp,
     peerId: 'b',
@@ -32,7 +32,7 @@ test('the second node stores the record at once when the first is down, with the
   }
   mkdirSync(join(dataDir, 'store'))
   const init = { dataDir, store: { directory: join(dataDir, 'store') }, intervalMs: HOUR_MS, keepMs: KEEP_MS }
-  const backups = await createNodeBackups(init, components as unknown as NodeBackupsComponents)
+  const backups = await createNodeBackups(init, nodeComponentsOf(components))
   const catalog = new NetworkCatalog(backups.catalog().store)
   const stored = async () => {
     await backups.backUpDue()
@@ -58,7 +58,7 @@ test('a revocation and a deletion are in the store at once, and outlast a restar
     }
     const components = { coordinator, removedReplicas: { list: () => [] }, peerId: 'a', logger }
     const init = { dataDir, store: { directory }, intervalMs: HOUR_MS, keepMs: KEEP_MS }
-    const backups = await createNodeBackups(init, components as unknown as NodeBackupsComponents)
+    const backups = await createNodeBackups(init, nodeComponentsOf(components))
     return { backups, change: (record: object) => changes.emit('change', { type: 'recordChanged', record }) }
   }
   const { backups: rebuilt } = await start('c'.repeat(32))
@@ -105,7 +105,7 @@ test('a node that starts takes from its keys what the record in the store has ta
     const components = { coordinator, removedReplicas: { list: none }, peerId: 'a', logger }
     mkdirSync(join(dataDir, 'keys'), { recursive: true })
     const init = { dataDir, store: { directory: join(dataDir, 'keys') }, intervalMs: HOUR_MS, keepMs: KEEP_MS }
-    const backups = await createNodeBackups(init, components as unknown as NodeBackupsComponents)
+    const backups = await createNodeBackups(init, nodeComponentsOf(components))
     await backups.start()
     return backups
   }

@@ -160,10 +160,10 @@ test('a pack and a large segment that arrive during a search are no gap', async 
 })
 
 test('a history of segments goes on in packs', async () => {
-  world.net.useReports(false)
+  world.net.usePacks(false)
   const checks = [await writeBoth(), await writeBoth()]
   expect(world.store.packs()).toEqual([])
-  world.net.useReports(true)
+  world.net.usePacks(true)
   checks.push(await writeBoth())
   expect(world.store.packs()).toHaveLength(1)
   for (const check of checks) await check()

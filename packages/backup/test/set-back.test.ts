@@ -317,7 +317,15 @@ describe('after the disks of all nodes were set back', () => {
   test('the abandoned backups expire although no backup of the new lineage gets a week old', async () => {
     await abandon()
     const node = world.net.node()
-    const rules = { ...WHOLE_ROUND, keepMs: DAY_MS, keepEndedMs: 7 * DAY_MS, stateOf: () => 'living' as const, signal }
+    const rules = {
+      ...WHOLE_ROUND,
+      keepMs: DAY_MS,
+      keepEndedMs: 7 * DAY_MS,
+      stateOf: () => 'living' as const,
+      signal,
+      generationOf: () => undefined,
+      onForgotten: () => undefined,
+    }
     for (let day = 1; day <= 8; day += 1) {
       write(1)
       await node.backUpNow(DATABASE, { signal })

@@ -1,10 +1,9 @@
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { LEVEL } from '@dbcluster/protocol'
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
-import { type Backups, createNodeBackups, forgetStore, type NodeBackupsComponents } from '../src/index.js'
-import { DATABASE, HOUR_MS, KEEP_MS, logger, NETWORK, signal } from './support/backup-node.js'
+import { type Backups, createNodeBackups, forgetStore } from '../src/index.js'
+import { DATABASE, HOUR_MS, KEEP_MS, logger, NETWORK, nodeComponentsOf, signal } from './support/backup-node.js'
 
 let folder: string
 /** The members of the network, each with the store that it has announced. */
@@ -27,17 +26,17 @@ afterEach(() => {
 })
 
 /** The backups of a node without databases. It stores the record of its network. */
-const open = ({ node = 'a', hasLevel = true, store = 'mnt' } = {}): Promise<Backups> => {
+const open = ({ node = 'a', store = 'mnt' } = {}): Promise<Backups> => {
   mkdirSync(at(node), { recursive: true })
   const none = () => []
   announced.set(node, undefined)
   const nodes = () => [...announced].map(([peerId, backupStore]) => ({ peerId, info: { value: { backupStore } } }))
   const announceStore = (id: string | undefined) => announced.set(node, id)
   const roster = { networkId: 'b'.repeat(32), members: nodes() }
-  const coordinator = { ...(hasLevel && { level: LEVEL }), roster, databases: none, nodes, keys: none, announceStore }
+  const coordinator = { roster, databases: none, nodes, keys: none, announceStore }
   const components = { coordinator, logger, peerId: node, removedReplicas: { list: none } }
   const init = { dataDir: at(node), store: { directory: at(store) }, intervalMs: HOUR_MS, keepMs: KEEP_MS }
-  return createNodeBackups(init, components as unknown as NodeBackupsComponents)
+  return createNodeBackups(init, nodeComponentsOf(components))
 }
 const write = (backups: Backups) => backups.networks.backUp(signal)
 const WRONG = { code: 'BACKUP_STORE_FAILED', message: expect.stringContaining('is not the backup store') }
@@ -69,17 +68,14 @@ test('nodes that begin together report the same store, and one with a directory 
   expect(a).not.toContain(c?.[0])
 })
 
-test('the store of an earlier release can be read without a write, and gets its identity only from a coordinator with a level', async () => {
+test('the store of an earlier release can be read without a write, and gets its identity at the first one', async () => {
   cpSync(new URL('fixtures/store-0.1.0', import.meta.url), at('share'), { recursive: true })
-  const early = await open({ hasLevel: false })
-  await write(early)
-  expect([early.status().store, readdirSync(at('a'))]).toEqual([undefined, []])
   const backups = await open()
   expect(await backups.networks.find(undefined, signal)).toMatchObject({ network: NETWORK })
   expect(readdirSync(at('share'))).not.toContain('identity')
   await backups.failing(signal)
   expect(readdirSync(at('share'))).toContain('identity')
-  expect(await early.listOf(NETWORK, DATABASE, signal)).toHaveLength(4)
+  expect(await backups.listOf(NETWORK, DATABASE, signal)).toHaveLength(4)
 })
 
 test('a copy of the store, and another configured directory, are taken', async () => {

@@ -54,10 +54,14 @@ beforeEach(() => {
   const nothing = async (): Promise<void> => undefined
   const components = { network: () => ({ id: 'n' }), nowMs: () => nowMs, checkRoom: nothing, checkCopy: nothing }
   const history = { intervalMs: 1, keepMs: 7 * DAY_MS }
-  backups = new Backups({ store, directory: folder, intervalMs: 1, keepMs: 30 * DAY_MS, history }, {
-    ...components,
-    history: { shipsLog: true },
-  } as unknown as BackupsComponents)
+  backups = new Backups(
+    { store, directory: folder, intervalMs: 1, keepMs: 30 * DAY_MS, history, sleepers: {} as never },
+    {
+      ...components,
+      clock: { reachedMs: () => nowMs },
+      history: { shipsLog: true },
+    } as unknown as BackupsComponents,
+  )
 })
 
 /** Stores an image of a file at an index. @returns the path of its content */

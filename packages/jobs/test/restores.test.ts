@@ -143,10 +143,12 @@ const storeWithBackupOf = async (database: string, id = 'n') => {
   const components = {
     network: () => ({ id }),
     nowMs: Date.now,
+    clock: { reachedMs: Date.now },
+    stateOf: () => 'unknown',
     checkRoom: async () => undefined,
     checkCopy: async () => undefined,
   }
-  const init = { store, directory: folder, intervalMs: 1, keepMs: 1 }
+  const init = { store, directory: folder, intervalMs: 1, keepMs: 1, sleepers: {} as never }
   const backups = new Backups(init, components as unknown as BackupsComponents)
   const copy = { file, takenAtMs: END_MS, about: { database, ...ABOUT } }
   await backups.catalog().save(copy, new AbortController().signal)

@@ -46,8 +46,14 @@ const worldWith = (record: DatabaseRecord, init: WorldInit = {}): World => {
 const storeWith = async (...databases: readonly string[]) => {
   const store = new DirectoryStore(mkdtempSync(join(folder, 'store-')))
   const nothing = async (): Promise<void> => undefined
-  const components = { network: () => ({ id: 'n' }), nowMs: Date.now, checkRoom: nothing, checkCopy: nothing }
-  const init = { store, directory: folder, intervalMs: 1, keepMs: 1 }
+  const components = {
+    network: () => ({ id: 'n' }),
+    nowMs: Date.now,
+    clock: { reachedMs: Date.now },
+    checkRoom: nothing,
+    checkCopy: nothing,
+  }
+  const init = { store, directory: folder, intervalMs: 1, keepMs: 1, sleepers: {} as never }
   const backups = new Backups(init, components as unknown as BackupsComponents)
   const about = {
     generation: 1,

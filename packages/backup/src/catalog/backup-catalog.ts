@@ -10,8 +10,9 @@ import { runAhead } from '../store/fetch-ahead.js'
 import { Marks } from '../store/marks.js'
 import { writeJson } from '../store/small-entries.js'
 import { unlessDamaged } from '../store/store-errors.js'
+import { unnotedBeganAtMs } from '../upgrader.js'
 import { type BackupName, contentKeyOf, DATABASES, folderOf, newBackupName, recordKeyOf } from './backup-name.js'
-import { BACKUP_FORMAT, type BackupRecord } from './backup-record.js'
+import { ANY_POSITION, BACKUP_FORMAT, type BackupRecord } from './backup-record.js'
 import { type Copy, holdsSame, type Last } from './copy.js'
 import { backupsInOrder } from './copy-order.js'
 import { Digest, digestOf } from './digest.js'
@@ -34,9 +35,6 @@ import { schemaVersionOf } from './sqlite-header.js'
 
 /** Each chunk costs the node's main thread a write and a timer. With zlib's 16 KiB, that limits the speed. */
 const CHUNK_BYTES = 256 * 1024
-
-/** Version 0.1.0 writes no note, and may write the last copy of a deleted database for as long as it has the replica. */
-const UNNOTED_FINAL_MS = 30 * 86_400_000
 
 type Generation = Pick<BackupName, 'database' | 'generation'>
 
@@ -81,7 +79,7 @@ export class BackupCatalog {
     }
     const same = last?.backup.isFinal === isFinal && holdsSame(last, copy, digest.sha256) ? last.backup : undefined
     // A new note might contradict the position in the record.
-    const hasLostNote = same?.note === undefined && last?.record?.key !== undefined
+    const hasLostNote = same?.note === undefined && last?.record?.position !== ANY_POSITION
     if (same !== undefined && !hasLostNote && (await this.isIntact(same, signal))) {
       if (same.note === undefined) await this.#writeNote(same, note, signal)
       return { backup: { ...same, note: same.note ?? note }, isNew: false }
@@ -270,8 +268,7 @@ export class BackupCatalog {
   /** Deletes the files and notes of backups that were begun before this time, and have no record. */
   async removeHalves(beforeMs: number, signal: AbortSignal, databases?: Databases): Promise<void> {
     for (const { key, name, note } of (await listDatabases(this, databases, signal)).halves) {
-      const beganAtMs = note?.beganAtMs ?? name.takenAtMs + (name.isFinal ? UNNOTED_FINAL_MS : 0)
-      if (beganAtMs < beforeMs) await this.store.delete(key, signal)
+      if ((note?.beganAtMs ?? unnotedBeganAtMs(name)) < beforeMs) await this.store.delete(key, signal)
     }
   }
 
@@ -284,7 +281,7 @@ export class BackupCatalog {
 }
 
 /** Whether the file of a backup has the size that its record says, or that size after encryption. */
-export const hasItsSize = ({ storedBytes }: Backup, { stored_bytes = storedBytes }: BackupRecord): boolean =>
+export const hasItsSize = ({ storedBytes }: Backup, { stored_bytes }: BackupRecord): boolean =>
   storedBytes > 0 && (storedBytes === stored_bytes || storedBytes === encryptedSize(stored_bytes))
 
 const isZlibError = (error: unknown): boolean =>

@@ -4,6 +4,9 @@ import { type Static, Type } from '@sinclair/typebox'
 /** Raised when an older version could not restore what a newer one writes. */
 export const BACKUP_FORMAT = 1
 
+/** As the `position` of a record in memory: the record names none, so each note fits it. */
+export const ANY_POSITION = '*'
+
 /** The last write in the log up to an image. With only an index: the log had no write after that index, and was cut there. */
 const LastWriteSchema = Type.Object({
   index: Type.Integer({ minimum: 0 }),
@@ -18,9 +21,9 @@ export type LastWrite = Static<typeof LastWriteSchema>
  */
 export const BackupRecordSchema = Type.Object({
   format: Type.Integer({ minimum: 1 }),
-  /** The key of this record. Absent: a version up to 0.4.0 wrote it. */
-  key: Type.Optional(Type.String()),
-  /** What the key of its note says, such as `r0-i1234-image`. Absent: the note has no position, or `key` is absent. */
+  /** The key of this record. */
+  key: Type.String(),
+  /** What the key of its note says, such as `r0-i1234-image`. Absent: the note has no position. */
   position: Type.Optional(Type.String()),
   database: Type.String(),
   generation: Type.Integer({ minimum: 1 }),
@@ -31,7 +34,7 @@ export const BackupRecordSchema = Type.Object({
   earlier_end_ms: Type.Optional(Type.Integer()),
   /** RFC 3339. */
   taken_at: Type.String(),
-  /** The earliest time that `taken_at` can stand for. Absent: the network knew its time, or a version up to 0.6.0 wrote the record. */
+  /** The earliest time that `taken_at` can stand for. Absent: no earlier time is known. */
   not_before_ms: Type.Optional(Type.Number()),
   /** The awake period after which the database slept when it was copied; absent: it was awake, or had never been. */
   asleep_since_run: Type.Optional(Type.Integer({ minimum: 1 })),
@@ -40,9 +43,9 @@ export const BackupRecordSchema = Type.Object({
   rqlite_major: Type.Integer({ minimum: 1 }),
   /** Of the rqlited that wrote an image, such as `3.45.1`. Absent: the backup is no image. */
   sqlite_version: Type.Optional(Type.String()),
-  /** Absent: the backup is no image, its log could not be read, or a version up to 0.5.0 wrote it. */
+  /** Absent: the backup is no image, or its last write is unknown. */
   last_write: Type.Optional(LastWriteSchema),
-  /** The random number that the last write has set. Absent: the node kept a history, the database was written meanwhile, or a version up to 0.6.0 wrote it. */
+  /** The random number that the last write has set. Absent: it is unknown, as when the node kept a history. */
   data_version: Type.Optional(Type.Integer()),
   /** The database's own settings. Absent: it had none. */
   settings: Type.Optional(SettingValuesSchema),
@@ -51,29 +54,13 @@ export const BackupRecordSchema = Type.Object({
   /** Of the SQLite file, before compression. */
   bytes: Type.Integer({ minimum: 0 }),
   sha256: Type.String({ pattern: '^[0-9a-f]{64}$' }),
-  /** Of the compressed file. Absent: version 0.1.0 wrote the record. */
-  stored_bytes: Type.Optional(Type.Integer({ minimum: 1 })),
+  /** Of the compressed file. */
+  stored_bytes: Type.Integer({ minimum: 1 }),
 })
-
-/** The fields that programs cannot rely on. */
-interface InternalFields {
-  /** @internal */
-  life_id?: string
-  /** @internal */
-  earlier_end_ms?: number
-  /** @internal */
-  not_before_ms?: number
-  /** @internal */
-  last_write?: LastWrite
-  /** @internal */
-  data_version?: number
-}
-type PublicFields = Omit<Static<typeof BackupRecordSchema>, keyof InternalFields>
-export type BackupRecord = PublicFields & InternalFields
+export type BackupRecord = Static<typeof BackupRecordSchema>
 
 /** What the maker of a backup says about the database; the rest follows from the file. */
-export type AboutCopy = InternalFields &
-  Omit<
-    PublicFields,
-    'format' | 'key' | 'position' | 'taken_at' | 'schema_version' | 'bytes' | 'sha256' | 'stored_bytes'
-  >
+export type AboutCopy = Omit<
+  BackupRecord,
+  'format' | 'key' | 'position' | 'taken_at' | 'schema_version' | 'bytes' | 'sha256' | 'stored_bytes'
+>

@@ -6,14 +6,14 @@ import { expiredBackups, type LifeState, type Retention } from './retention.js'
 
 /** What a node cleans the store by. */
 export interface Cleaning extends Pick<Retention<Backup>, 'nowMs' | 'keepMs' | 'keepEndedMs'> {
-  /** The time that the clocks of a majority have reached. Backups expire by it, and `nowMs` only dates marks. @default `nowMs` */
-  readonly reachedMs?: number
+  /** The time that the clocks of a majority have reached. Backups expire by it, and `nowMs` only dates marks. */
+  readonly reachedMs: number
   readonly databases: Databases
   stateOf(database: string, generation: number): LifeState
-  /** The last generation of a name that this node knows; 0 if the network has never had one. @default none */
-  readonly generationOf?: ((database: string) => number | undefined) | undefined
+  /** The last generation of a name that this node knows; 0 if the network has never had one. */
+  generationOf(database: string): number | undefined
   /** The retention of a generation that the network does not know has begun. */
-  onForgotten?(of: Pick<Backup, 'database' | 'generation'>): void
+  onForgotten(of: Pick<Backup, 'database' | 'generation'>): void
   readonly signal: AbortSignal
 }
 
@@ -25,7 +25,7 @@ const WRITING_MAX_MS = 86_400_000
  * @throws DbClusterError `BACKUP_STORE_FAILED`: the first failure, after all other generations were cleaned
  */
 export const cleanCatalog = async (catalog: BackupCatalog, cleaning: Cleaning): Promise<void> => {
-  const { databases, nowMs, reachedMs = nowMs, signal } = cleaning
+  const { databases, reachedMs, signal } = cleaning
   const { backups, ends } = await catalog.listing(databases, signal)
   const failures: unknown[] = []
   // A mark of an end belongs to the last lineage of its generation that still has backups.
@@ -58,7 +58,7 @@ export const cleanCatalog = async (catalog: BackupCatalog, cleaning: Cleaning): 
 export const isForgotten = (
   { database, generation }: Pick<Backup, 'database' | 'generation'>,
   { generationOf, reachedMs }: Pick<Cleaning, 'generationOf' | 'reachedMs'>,
-): boolean => reachedMs !== 0 && generation > (generationOf?.(database) ?? generation)
+): boolean => reachedMs !== 0 && generation > (generationOf(database) ?? generation)
 
 /** @param cleaning with the backups from after a set-back that has abandoned these entries */
 const cleanGeneration = async (
@@ -80,7 +80,7 @@ const cleanGeneration = async (
     ...marks.map(({ endedAtMs }) => endedAtMs),
     ...backups.filter(({ isFinal }) => isFinal).map(({ takenAtMs }) => takenAtMs),
   ]
-  const reachedMs = retention.reachedMs ?? retention.nowMs
+  const { reachedMs } = retention
   // With a short retention, no backup of a busy database gets as old as `keepEndedMs`.
   const timesMs = [...ends, ...backups.map(({ takenAtMs }) => takenAtMs)]
   const areOld = timesMs.every((timeMs) => reachedMs - timeMs > retention.keepEndedMs)
@@ -96,7 +96,7 @@ const cleanGeneration = async (
   // Without the clocks of a majority, this node's time may be far too early.
   if (hasEnded && ends.length === 0 && retention.reachedMs !== 0) {
     await catalog.markEnd({ network, database, generation, endedAtMs: retention.nowMs }, signal)
-    if (isForgotten(entries[0], retention)) retention.onForgotten?.({ database, generation })
+    if (isForgotten(entries[0], retention)) retention.onForgotten({ database, generation })
   }
   const expired = await expiredBackups(backups, {
     ...retention,

@@ -8,7 +8,7 @@ import { formatStamp, parseStamp } from './stamp.js'
 
 /**
  * The note of a backup is a third entry beside its record and its file. Its key has the facts that order backups, so that one listing
- * is enough for that. Version 0.1.0 would not list a backup with these facts in the key of its record, and it ignores notes.
+ * is enough for that.
  */
 export interface Note {
   /** When the node began to write the backup. For the last copy of a deleted database, that may be days after its time. */
@@ -24,7 +24,7 @@ export interface Note {
 export interface Backup extends BackupName {
   /** What it takes in the store; 0 if its file is missing. */
   readonly storedBytes: number
-  /** Absent: version 0.1.0 wrote the backup. */
+  /** Absent: the store has none. */
   readonly note?: Note | undefined
 }
 
@@ -50,7 +50,7 @@ export interface Listing {
   readonly setBacks: readonly SetBackMark[]
 }
 
-/** `STEM.20261217T163837123Z-r0-i1234-image.note`. Releases before level 3 ignore the note of an image. */
+/** `STEM.20261217T163837123Z-r0-i1234-image.note` */
 const NOTE = /^(.+)\.(\d{8}T\d{9}Z)(?:-r(\d+)-i(\d+)(-estimated|-image)?)?(-empty)?\.note$/
 /** `databases/NETWORK/myapp_users/20261217T163837123Z-g1.ended` */
 const END = /^databases\/([^/]+)\/([^/]+)\/([^/-]+)-g([1-9]\d*)\.ended$/

@@ -1,14 +1,13 @@
-import { createChecker, DbClusterError, isDbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
 import type { BackupStore } from '../store/backup-store.js'
 import { readJson } from '../store/small-entries.js'
+import { upgradeRecord } from '../upgrader.js'
 import { type BackupName, contentKeyOf, recordKeyOf, stemOf } from './backup-name.js'
-import { BACKUP_FORMAT, type BackupRecord, BackupRecordSchema } from './backup-record.js'
+import { ANY_POSITION, BACKUP_FORMAT, type BackupRecord } from './backup-record.js'
 import { type Backup, positionTextOf } from './listing.js'
 
 /** A backup as a listing has found it. */
-export type NotedName = BackupName & Pick<Backup, 'note'>
-
-const checker = createChecker(BackupRecordSchema)
+export type NotedName = BackupName & Partial<Pick<Backup, 'note' | 'storedBytes'>>
 
 /**
  * Reads the record of a backup, and compares it with the keys under which the backup was found. Encryption does not cover keys, and the
@@ -16,8 +15,8 @@ const checker = createChecker(BackupRecordSchema)
  * @throws DbClusterError `BACKUP_NOT_FOUND`; `BACKUP_DAMAGED` if it is no record, that of another backup, or one of a newer version
  */
 export const readRecord = async (store: BackupStore, name: NotedName, signal: AbortSignal): Promise<BackupRecord> => {
-  const record = await readJson(store, recordKeyOf(name), signal)
-  if (!checker.is(record)) throw damagedBackup(name, 'its record is not JSON, or lacks fields')
+  const record = upgradeRecord(await readJson(store, recordKeyOf(name), signal), name)
+  if (record === undefined) throw damagedBackup(name, 'its record is not JSON, or lacks fields')
   if (record.format > BACKUP_FORMAT)
     throw damagedBackup(name, `its format ${record.format} is newer than this version of dbcluster knows`)
   const difference = differenceOf(name, record)
@@ -33,16 +32,16 @@ export const readRecord = async (store: BackupStore, name: NotedName, signal: Ab
   )
 }
 
-/** Records up to version 0.4.0 have neither `key` nor `position`. A note may be missing, and then claims nothing. */
+/** A note may be missing, and then claims nothing. */
 const differenceOf = (name: NotedName, record: BackupRecord): string | undefined => {
   const { note } = name
   if (record.database !== name.database) return 'database'
   if (record.generation !== name.generation) return 'generation'
   if (Date.parse(record.taken_at) !== name.takenAtMs) return 'time'
   if (note?.isEmpty === true && record.schema_version > 0) return 'note'
-  if (record.key === undefined) return undefined
   if (record.key !== recordKeyOf(name)) return 'network or id'
-  return note?.position === undefined || positionTextOf(note) === record.position ? undefined : 'position'
+  if (note?.position === undefined || record.position === ANY_POSITION) return undefined
+  return positionTextOf(note) === record.position ? undefined : 'position'
 }
 
 /** Whether {@link readRecord} has failed because the record belongs elsewhere. */

@@ -49,10 +49,10 @@ export type Verdict = 'continues' | 'unsure' | 'began'
 /** What set-backs are found with. */
 export interface SetBacksComponents {
   /** See `BackupsComponents`. */
-  confirm?(database: string): Promise<CopyPosition | undefined>
-  logEndsOf?(clusterId: string, signal: AbortSignal): Promise<readonly LogEnd[]>
+  confirm(database: string): Promise<CopyPosition | undefined>
+  logEndsOf(clusterId: string, signal: AbortSignal): Promise<readonly LogEnd[]>
   stateOf(database: string, generation: number): LifeState
-  generationOf?(database: string): number | undefined
+  generationOf(database: string): number | undefined
   readonly logger: Logger
   nowMs(): number
   catalog(): BackupCatalog
@@ -93,7 +93,6 @@ export class SetBacks {
     const laterAgeMs = await this.#ageOfLater(log, listing, signal)
     if (laterAgeMs === undefined && storedIndex <= applied) return 'continues'
     if (laterAgeMs === undefined && isConfirmed) return this.#begin(log, signal)
-    if (confirm === undefined) return 'continues'
     if (laterAgeMs !== undefined && laterAgeMs < SPREAD_MAX_MS) return 'unsure'
     // The confirmation follows the listing, so it includes all that another node can have stored.
     const confirmed = await confirm(log.database)
@@ -105,7 +104,7 @@ export class SetBacks {
   async reviewEnded(log: OwnLog, comparison: Comparison, signal: AbortSignal): Promise<Verdict> {
     const { catalog, logEndsOf, stateOf, nowMs } = this.#components
     const { listing, applied, segmentIndex = 0, removedAtMs = 0 } = comparison
-    if (logEndsOf === undefined || stateOf(log.database, log.generation) !== 'ended') return 'continues'
+    if (stateOf(log.database, log.generation) !== 'ended') return 'continues'
     const own = { recovery: log.recovery, index: applied }
     const backups = backupsInOrder(listing.backups.filter((one) => isOfLineage(one, log)))
     const ahead = backups.filter(({ note }) => note?.position && comparePositions(note.position, own) > 0)
@@ -140,7 +139,7 @@ export class SetBacks {
   ): Promise<Verdict> {
     const { catalog, generationOf, nowMs } = this.#components
     const { database, generation, removedAtMs, reachedMs } = ended
-    const isLast = (): boolean => generationOf?.(database) === generation
+    const isLast = (): boolean => generationOf(database) === generation
     if (!isLast()) return 'continues'
     const backups = await catalog().list(database, signal)
     const count = catalog().setBackMarks.countOf(ended)

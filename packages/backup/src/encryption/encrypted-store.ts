@@ -32,8 +32,6 @@ export interface EncryptionInit {
   readonly earlier?: { onAllowed(): Promise<void> } | undefined
   /** The marks are listed again after this time, and when an entry cannot be decrypted. @default 60_000 */
   readonly trustMs?: number
-  /** Whether all nodes can read encrypted entries. @default they can */
-  readonly mayEncrypt?: () => boolean
 }
 
 /**
@@ -162,7 +160,6 @@ export class EncryptedStore implements BackupStore {
   }
 
   async #mark(first: BackupKey, signal: AbortSignal): Promise<void> {
-    if (this.#init.mayEncrypt?.() === false) throw tooEarly(this.place)
     await this.#markKey(first, signal)
     const earlier = this.#earlier
     if (earlier === undefined) return
@@ -208,13 +205,6 @@ const notEncrypted = (key: string): DbClusterError =>
     hint: 'somebody may have changed the store. If the file is from before the key, set backup.encrypted_only: false until `dbcluster backup encrypt` has run',
     details: { key },
   })
-
-const tooEarly = (place: string): DbClusterError =>
-  refusal(
-    place,
-    'gets nothing from this node yet: a node of its network could not read encrypted entries',
-    'upgrade all nodes, or remove backup.encryption_key_file until then',
-  )
 
 const changed = (key: string, { message }: DecryptionError): DbClusterError =>
   new DbClusterError('BACKUP_DAMAGED', `${key} is damaged: it has changed since it was encrypted (${message})`, {

@@ -1,4 +1,3 @@
-import { clockOf } from '../backup-clock.js'
 import type { BackupsComponents, BackupsInit } from '../backups-components.js'
 import type { BackupCatalog } from '../catalog/backup-catalog.js'
 import type { PurgeMark } from '../catalog/purge-mark.js'
@@ -40,7 +39,7 @@ export const createNodeHistory = (init: BackupsInit, components: BackupsComponen
   const { logger, stateOf, history: source } = components
   const { catalog, signal } = shared
   const [network, nowMs] = [() => catalog().network, () => components.nowMs()]
-  const clock = clockOf(components)
+  const clock = components.clock
   const [segments, packs] = [new HistoryStore(store), new PackStore(store)]
   // Without a history of its own, this node leaves those of other nodes for as long as backups stay.
   const historyKeepMs = Math.min(history?.keepMs ?? init.keepMs, init.keepMs)
@@ -62,7 +61,6 @@ export const createNodeHistory = (init: BackupsInit, components: BackupsComponen
     new HistoryWriter({
       ...{ ...shared, source, segments, packs, packer, merger, enforce, stateOf, logger, nowMs, clock },
       ...{ intervalMs: history.intervalMs, settingsIntervalMs: init.intervalMs },
-      hasPacks: () => source.report !== undefined,
       isMember: () => components.network() !== undefined,
     })
   const cleaned = new Map<string, string>()

@@ -18,7 +18,7 @@ const PAUSE_PER_DATABASE_MS = 2
 
 /** The digest of the record, as it was last computed. */
 interface Digested {
-  readonly revision: number | undefined
+  readonly revision: number
   readonly digest: string
   readonly atMs: number
   readonly pauseMs: number
@@ -28,12 +28,12 @@ interface Digested {
 export interface OwnNetwork {
   readonly id: string
   readonly content: () => NetworkContent
-  /** The content stays the same as long as this number does. @default unknown */
-  readonly revision?: number | undefined
+  /** The content stays the same as long as this number does. */
+  readonly revision: number
   /** Which of its nodes writes the record: that with rank 0; the others a minute apart, if it does not. */
   readonly rank: number
   /** Takes from the node's keys each right that these stored versions of them have lost. @internal */
-  readonly endKeys?: (stored: NetworkContent['keys']) => Promise<void>
+  readonly endKeys: (stored: NetworkContent['keys']) => Promise<void>
 }
 
 /** A network that was found in the store. */
@@ -98,7 +98,7 @@ export class NetworkBackups {
    */
   async endReturnedKeys(signal: AbortSignal): Promise<void> {
     const own = this.#components.own()
-    if (this.#hasComparedKeys || own?.endKeys === undefined) return
+    if (this.#hasComparedKeys || own === undefined) return
     for (const saved of (await this.#catalog.list(own.id, signal)).toReversed()) {
       const stored = await unlessDamaged(this.#catalog.read(saved, signal))
       if (stored === undefined) continue
@@ -132,14 +132,14 @@ export class NetworkBackups {
     return this.#merge(found, signal)
   }
 
-  #digest(content: NetworkContent, revision: number | undefined): string {
+  #digest(content: NetworkContent, revision: number): string {
     const pauseMs = PAUSE_PER_DATABASE_MS * content.databases.length
     this.#digested = { revision, digest: digestOfContent(content), atMs: this.#components.nowMs(), pauseMs }
     return this.#digested.digest
   }
 
-  #recentDigest(present: number | undefined): string | undefined {
-    if (present === undefined || this.#digested === undefined) return undefined
+  #recentDigest(present: number): string | undefined {
+    if (this.#digested === undefined) return undefined
     const { revision, digest, atMs, pauseMs } = this.#digested
     return revision === present || Math.abs(this.#components.nowMs() - atMs) < pauseMs ? digest : undefined
   }

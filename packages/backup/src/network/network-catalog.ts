@@ -1,8 +1,9 @@
-import { createChecker, DbClusterError } from '@dbcluster/protocol'
+import { DbClusterError } from '@dbcluster/protocol'
 import { formatStamp, parseStamp } from '../catalog/stamp.js'
 import type { BackupStore } from '../store/backup-store.js'
 import { readJson, writeJson } from '../store/small-entries.js'
-import { digestOfContent, NETWORK_FORMAT, type NetworkContent, NetworkRecordSchema } from './network-record.js'
+import { upgradeNetworkRecord } from '../upgrader.js'
+import { digestOfContent, NETWORK_FORMAT, type NetworkContent } from './network-record.js'
 
 /** The record of a network in the store. */
 export interface SavedNetwork {
@@ -26,7 +27,6 @@ const nameOf = (network: string, takenAtMs: number): string => `${FOLDER}/${netw
 /** What networks have beside the content of their databases. All methods throw `BACKUP_STORE_FAILED` when the store does. */
 export class NetworkCatalog {
   readonly #store: BackupStore
-  readonly #checker = createChecker(NetworkRecordSchema)
 
   constructor(store: BackupStore) {
     this.#store = store
@@ -60,11 +60,11 @@ export class NetworkCatalog {
 
   /** @throws DbClusterError `BACKUP_DAMAGED` */
   async read({ key, digest, network, takenAtMs }: SavedNetwork, signal: AbortSignal): Promise<NetworkContent> {
-    const record = await readJson(this.#store, key, signal)
-    if (this.#checker.is(record) && record.format <= NETWORK_FORMAT) {
-      const { format: _, ...named } = record
-      const { name = nameOf(network, takenAtMs), ...content } = named
-      if (name === nameOf(network, takenAtMs) && digestOfContent(named) === digest) return content
+    const expected = nameOf(network, takenAtMs)
+    const read = upgradeNetworkRecord(await readJson(this.#store, key, signal), expected)
+    if (read?.digest === digest) {
+      const { format, name, ...content } = read.record
+      if (format <= NETWORK_FORMAT && name === expected) return content
     }
     throw new DbClusterError(
       'BACKUP_DAMAGED',

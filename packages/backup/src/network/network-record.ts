@@ -17,20 +17,19 @@ export const NetworkContentSchema = Type.Object({
     }),
   ),
   keys: Type.Array(Type.Pick(KeyRecordSchema, ['id', 'grant', 'revoked', 'without'])),
+  /** The generation of each database that has replaced another one within its life. Read it with `replacedGeneration`. */
   replaced: Type.Optional(Type.Record(Type.String(), Type.Integer())),
 })
-export type NetworkContent = Omit<Static<typeof NetworkContentSchema>, 'replaced'> & {
-  /** The generation of each database that has replaced another one within its life. Absent: a version up to 0.5.0 wrote the record. @internal */
-  replaced?: Record<string, number>
-}
+export type NetworkContent = Static<typeof NetworkContentSchema>
 
 /** The same as it is stored. Fields may be added; a reader ignores those that it does not know. */
 export const NetworkRecordSchema = Type.Object({
   format: Type.Integer({ minimum: 1 }),
-  /** Its key up to the digest, which covers this field. Absent: a version up to 0.4.0 wrote it. */
-  name: Type.Optional(Type.String()),
+  /** Its key up to the digest, which covers this field. */
+  name: Type.String(),
   ...NetworkContentSchema.properties,
 })
+export type NetworkRecord = Static<typeof NetworkRecordSchema>
 
 /** Tells whether two nodes would write the same. */
 export const digestOfContent = (content: NetworkContent): string =>

@@ -5,6 +5,7 @@ import { byGeneration, groupsOf, standingOf } from '../catalog/copy-order.js'
 import type { Backup } from '../catalog/listing.js'
 import { runAhead } from '../store/fetch-ahead.js'
 import { unlessDamaged } from '../store/store-errors.js'
+import { replacedGeneration } from '../upgrader.js'
 import type { NetworkContent } from './network-record.js'
 
 type Keys = NetworkContent['keys']
@@ -35,10 +36,8 @@ export const withoutOutlived = async (keys: Keys, { catalog, records, signal }: 
     }
   })
   // A record that knows the generation has revoked the keys of all earlier lives.
-  const isKnown = ({ database, generation, takenAtMs }: Backup): boolean =>
-    records.some(({ content: { replaced }, ...record }) =>
-      replaced === undefined ? record.takenAtMs > takenAtMs : (replaced[database] ?? 0) >= generation,
-    )
+  const isKnown = (backup: Backup): boolean =>
+    records.some((record) => replacedGeneration(record, backup) >= backup.generation)
   return keys.map((key) => {
     const [name, { life = 0, lifeId }] = [databaseOfKey(key) ?? '', key.grant ?? {}]
     const [last, about] = [lasts.get(name)?.[0], abouts.get(name)]

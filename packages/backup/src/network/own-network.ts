@@ -17,25 +17,22 @@ interface NetworkRecords {
   record(name: string): DatabaseRecord | undefined
   nodes(): readonly NodeRecord[]
   keys(): readonly KeyRecord[]
-  ask?(request: { readonly kind: 'putKey' } & KeyChange): Promise<unknown>
+  ask(request: { readonly kind: 'putKey' } & KeyChange): Promise<unknown>
 }
 
 interface NetworkSource {
   readonly coordinator: NetworkRecords
   readonly peerId: string
-  isUp?(peerId: string): boolean
+  isUp(peerId: string): boolean
 }
 
 /** Undefined until the node is a member of a network. */
-export const ownNetwork = (
-  { coordinator, peerId, isUp }: NetworkSource,
-  revision: number | undefined,
-): OwnNetwork | undefined => {
+export const ownNetwork = ({ coordinator, peerId, isUp }: NetworkSource, revision: number): OwnNetwork | undefined => {
   const { roster } = coordinator
   if (roster === undefined) return undefined
   const rank = roster.members
     .map((member) => member.peerId)
-    .filter((member) => member === peerId || isUp?.(member) !== false)
+    .filter((member) => member === peerId || isUp(member))
     .indexOf(peerId)
   return {
     id: roster.networkId,
@@ -49,7 +46,7 @@ export const ownNetwork = (
 const endKeys = async (coordinator: NetworkRecords, stored: NetworkContent['keys']): Promise<void> => {
   const hasEnded = (key: KeyRecord): boolean => hasKeyEnded(key, (name) => coordinator.record(name))
   for (const change of changesOfReturnedKeys(stored, { keys: coordinator.keys(), hasEnded }))
-    await coordinator.ask?.({ kind: 'putKey', ...change })
+    await coordinator.ask({ kind: 'putKey', ...change })
 }
 
 /** The network without vector clocks and replicas' states, so that all nodes write the same. */

@@ -20,13 +20,13 @@ export interface KeeperComponents {
   /** What this node can copy, beside the databases that {@link changes} reports. It is read at each check. */
   subjects(): Promise<readonly Subject[]>
   /** By cluster id: the databases that changed since the last call. Undefined: this node cannot copy that one any more. */
-  changes?(): ReadonlyMap<string, Subject | undefined>
+  changes(): ReadonlyMap<string, Subject | undefined>
   /**
    * Makes sure that the store has a database as it is now.
    * @returns what the store has; undefined when another node has to copy this database
    */
   backUp(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined>
-  readonly sleepers?: StoredSleepers | undefined
+  readonly sleepers: Pick<StoredSleepers, 'take' | 'save'>
   readonly logger: Logger
   nowMs(): number
   /** From 0 to 1, for nodes that were started together. */
@@ -198,7 +198,7 @@ export class BackupKeeper {
     const { nowMs, sleepers } = this.#components
     if (this.#unsavedSinceMs === undefined || Math.abs(nowMs() - this.#unsavedSinceMs) < delayMs) return
     this.#unsavedSinceMs = undefined
-    await sleepers?.save(this.#known.values())
+    await sleepers.save(this.#known.values())
   }
 
   async #try(known: Known): Promise<void> {
@@ -220,7 +220,7 @@ export class BackupKeeper {
   }
 
   #update(subjects: readonly Subject[]): void {
-    const changes = this.#components.changes?.() ?? new Map<string, Subject | undefined>()
+    const changes = this.#components.changes()
     for (const [clusterId, subject] of changes)
       if (subject === undefined) this.#reported.delete(clusterId)
       else this.#reported.set(clusterId, subject)
@@ -247,7 +247,7 @@ export class BackupKeeper {
       ...(known ?? {
         failures: 0,
         triedAtMs: Number.NEGATIVE_INFINITY,
-        last: this.#components.sleepers?.take(subject),
+        last: this.#components.sleepers.take(subject),
       }),
       subject,
       sinceMs: sinceMs ?? this.#components.nowMs(),

@@ -1,4 +1,5 @@
 import { LruMap } from '@dbcluster/base/portable'
+import { upgradeMark } from '../upgrader.js'
 import type { BackupStore } from './backup-store.js'
 import { fetchAhead } from './fetch-ahead.js'
 import { readJson, writeJson } from './small-entries.js'
@@ -24,8 +25,7 @@ export class Marks {
   }
 
   /**
-   * Leaves out the marks that were written under another key. Those up to version 0.4.0 are empty, and count. So does a damaged mark,
-   * because purged rows must not come back.
+   * Leaves out the marks that were written under another key. A damaged mark counts, because purged rows must not come back.
    * @throws DbClusterError `BACKUP_STORE_FAILED`
    */
   async genuine<M>(marks: readonly M[], keyOf: (mark: M) => string, signal: AbortSignal): Promise<readonly M[]> {
@@ -38,8 +38,8 @@ export class Marks {
   async #check(key: string, signal: AbortSignal): Promise<boolean> {
     const known = this.#isGenuine.get(key)
     if (known !== undefined) return known
-    const value = (await unlessDamaged(readJson(this.#store, key, signal))) as { key?: unknown } | null | undefined
-    const isGenuine = (value?.key ?? key) === key
+    const stored = await unlessDamaged(readJson(this.#store, key, signal))
+    const isGenuine = stored === undefined || upgradeMark(stored, key).key === key
     this.#isGenuine.set(key, isGenuine)
     return isGenuine
   }

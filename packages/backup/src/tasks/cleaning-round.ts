@@ -1,4 +1,3 @@
-import { clockOf } from '../backup-clock.js'
 import type { BackupsComponents } from '../backups-components.js'
 import type { BackupCatalog } from '../catalog/backup-catalog.js'
 import { type BackupName, folderOf } from '../catalog/backup-name.js'
@@ -30,8 +29,7 @@ export const planRound = async (
   node: Pick<BackupsComponents, 'clock' | 'isAsleep' | 'network' | 'nowMs'>,
   signal: AbortSignal,
 ): Promise<CleaningRound & { readonly reachedMs: number }> => {
-  const reachedMs = clockOf(node).reachedMs()
-  if (node.isAsleep === undefined) return { ...WHOLE_ROUND, reachedMs }
+  const reachedMs = node.clock.reachedMs()
   const names = await foldersIn(store, folderOf({ network }), signal)
   const sleepers = names.filter(node.isAsleep)
   if (sleepers.length <= SLEEPERS_VISITED_MAX) return { ...WHOLE_ROUND, reachedMs }

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type CopyPosition, DbClusterError } from '@dbcluster/protocol'
 import { SET_BACK_STEP, setBacksOf } from '@dbcluster/protocol/internal'
-import { clockOf, doubtOf } from '../backup-clock.js'
+import { doubtOf } from '../backup-clock.js'
 import type { BackupsComponents, WantedCopy } from '../backups-components.js'
 import type { BackupCatalog, SavedBackup } from '../catalog/backup-catalog.js'
 import type { AboutCopy, BackupRecord } from '../catalog/backup-record.js'
@@ -106,7 +106,7 @@ export class Copier {
     const { signal, onStored } = options
     const { database, endedCluster } = wanted
     const history = endedCluster === undefined ? this.#components.history() : undefined
-    const clock = clockOf(this.#components)
+    const clock = this.#components.clock
     await clock.settled()
     const [nowMs, doubt] = [clock.nowMs(), doubtOf(clock)]
     const file = join(this.#config.directory, `${database}.${randomBytes(4).toString('hex')}.sqlite`)
@@ -114,7 +114,7 @@ export class Copier {
       // A copy that is made after the listing cannot be behind it, unless the disks were set back.
       const listing = await this.#components.catalog().listing(database, signal)
       const versionNow = async () =>
-        history === undefined && endedCluster === undefined ? this.#components.dataVersionOf?.(database) : undefined
+        history === undefined && endedCluster === undefined ? this.#components.dataVersionOf(database) : undefined
       const versionBefore = await versionNow()
       // The history of writes can be replayed only on an image: a copy of the exact state at one Raft index.
       const copied = await this.#components.copy({ ...wanted, ...(history && { asImage: true }) }, file, signal)
@@ -233,17 +233,17 @@ export class Copier {
     const position = backup.note?.position
     if (setBacksOf(position?.recovery) !== catalog().setBackMarks.countOf(subject)) return true
     // The history has compared its log.
-    if (confirm === undefined || history() !== undefined) return false
+    if (history() !== undefined) return false
     if (backup.isFinal || listed.at(-1)?.generation !== subject.generation) return true
     if (position === undefined) return false
     const own = await confirm(subject.database)
     if (own === undefined || own.recovery !== position.recovery % SET_BACK_STEP) return true
     if (own.index !== position.index) return subject.rest !== undefined || own.index < position.index
-    return record.data_version !== undefined && record.data_version !== (await dataVersionOf?.(subject.database))
+    return record.data_version !== undefined && record.data_version !== (await dataVersionOf(subject.database))
   }
 
   #reviewDeleted({ database, generation, removedAtMs = 0 }: Subject, signal: AbortSignal): Promise<Verdict> {
-    const reachedMs = clockOf(this.#components).reachedMs()
+    const reachedMs = this.#components.clock.reachedMs()
     return this.#components.setBacks.reviewDeleted({ database, generation, removedAtMs, reachedMs }, signal)
   }
 
@@ -253,7 +253,7 @@ export class Copier {
     const nowMs = this.#components.nowMs()
     const { database, generation, rank, removedAtMs: takenAtMs = nowMs } = subject
     const last = { rest: 'ended', currentAtMs: takenAtMs }
-    if ((clockOf(this.#components).reachedMs() || nowMs) - takenAtMs > this.#config.keepEndedMs) return last
+    if ((this.#components.clock.reachedMs() || nowMs) - takenAtMs > this.#config.keepEndedMs) return last
     // First archive the writes that remain in the replica's Raft log.
     await this.#components.history()?.shipEnded(subject, signal)
     const listing = await catalog.listing(database, signal)

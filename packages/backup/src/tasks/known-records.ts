@@ -27,7 +27,7 @@ export class KnownRecords {
     return {
       nowMs: nowMs(),
       stateOf,
-      generationOf: generationOf && ((database) => generationOf(database) ?? ofUnknown),
+      generationOf: (database) => generationOf(database) ?? ofUnknown,
       onForgotten: (fields) =>
         logger.warn(
           'The store has backups of a database that this network does not know. Restore it, or they expire like those of a deleted one',

@@ -1,5 +1,4 @@
 import type { HistoryPosition } from '@dbcluster/protocol'
-import { clockOf } from '../backup-clock.js'
 import type { BackupsComponents } from '../backups-components.js'
 import type { BackupCatalog } from '../catalog/backup-catalog.js'
 import { purgeKeyOf } from '../catalog/purge-mark.js'
@@ -45,7 +44,7 @@ export const purgeDatabase = async (
   const { catalog, merger, setBacks, nowMs } = parts
   if (withAbandoned && through !== undefined) {
     // An erasure leaves no replica whose last copy would find the set-back.
-    const times = { removedAtMs: nowMs() - SPREAD_MAX_MS, reachedMs: clockOf(parts).reachedMs() }
+    const times = { removedAtMs: nowMs() - SPREAD_MAX_MS, reachedMs: parts.clock.reachedMs() }
     await setBacks.reviewDeleted({ database, generation: through, ...times }, signal)
   }
   const position = await (through === undefined
@@ -85,7 +84,7 @@ const imageForPurge = async (
   signal: AbortSignal,
 ): Promise<HistoryPosition | undefined> => {
   const generation =
-    generationOf?.(database) ??
+    generationOf(database) ??
     (await catalog.list(database, signal)).reduce((last, backup) => Math.max(last, backup.generation), 0)
   if (generation === 0) return undefined
   if (stateOf(database, generation) === 'ended') return after(catalog, { database, generation }, signal)

@@ -8,7 +8,7 @@ import { presenceIn, WHOLE_ROUND } from './cleaning-round.js'
 export interface RecheckComponents {
   readonly keeper: BackupKeeper
   readonly history: NodeHistory
-  readonly sleepers: StoredSleepers | undefined
+  readonly sleepers: StoredSleepers
   catalog(): BackupCatalog
 }
 
@@ -44,7 +44,7 @@ export class Recheck {
     const { keeper, sleepers } = this.#components
     const isFirst = !this.#hasFoundSetBack
     this.#hasFoundSetBack = true
-    if (isFirst) await sleepers?.clear()
+    if (isFirst) await sleepers.clear()
     if (isFirst || ended !== undefined) await keeper.recheck(async ({ database }) => !isFirst && database !== ended)
   }
 }

@@ -54,7 +54,7 @@ class Play {
       if (this.#failing > 0 && random(100) < this.#failing) throw storeIsDown()
     }
     Object.assign(this.#store, { before: mayFail, after: mayFail })
-    this.#net.useReports(random(3) > 0)
+    this.#net.usePacks(random(3) > 0)
     this.#net.createsByFiles = random(3) > 0
     const lostOf100 = this.#pick([0, 0, 30])
     this.#net.losesReport = () => random(100) < lostOf100
@@ -88,7 +88,7 @@ class Play {
       write: [12, () => this.#write()],
       writeNeighbour: [6, () => this.#writeNeighbour()],
       sleepNeighbour: [1, () => net.sleep(NEIGHBOUR)],
-      upgrade: [1, () => net.hasReports || net.useReports(true)],
+      upgrade: [1, () => net.keepsPacks || net.usePacks(true)],
       read: [2, () => net.read(this.#pick([1, 7_000]))],
       tick: [10, () => net.tick()],
       wait: [5, () => this.#wait(this.#pick(PAUSES_MS))],

@@ -1,10 +1,14 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type BackupInfo, chooseBackup, type Logger } from '@dbcluster/protocol'
+import type { BackupClock } from '../../src/backup-clock.js'
 import { Backups } from '../../src/backups.js'
 import type { BackupsComponents } from '../../src/backups-components.js'
 import type { AboutCopy } from '../../src/catalog/backup-record.js'
+import type { OwnNetwork } from '../../src/network/network-backups.js'
+import type { NodeBackupsComponents } from '../../src/node-backups.js'
 import { type Restorable, restorableFrom } from '../../src/restorable.js'
+import { StoredSleepers } from '../../src/schedule/stored-sleepers.js'
 import type { BackupStore } from '../../src/store/backup-store.js'
 
 export const HOUR_MS = 3_600_000
@@ -18,28 +22,82 @@ export const signal = new AbortController().signal
 export const logger: Logger = { error() {}, warn() {}, info() {}, debug() {}, child: () => logger }
 
 /** The real backups of one node, with a copy each hour and a retention of 30 days. With `history`, it keeps one for 7 days. No timer runs. */
-export const createBackups = (store: BackupStore, folder: string, given: Partial<BackupsComponents>): Backups =>
-  new Backups(
+export const createBackups = (store: BackupStore, folder: string, given: Partial<BackupsComponents>): Backups => {
+  const directory = mkdtempSync(join(folder, 'node-'))
+  const { nowMs = Date.now, subjects = async () => [] } = given
+  return new Backups(
     {
       store,
-      directory: mkdtempSync(join(folder, 'node-')),
+      directory,
+      sleepers: new StoredSleepers(`${directory}.json`, logger),
       intervalMs: HOUR_MS,
       keepMs: KEEP_MS,
       history: given.history && HISTORY,
     },
     {
-      network: () => ({ id: NETWORK, rank: 0, content: () => ({ nodes: [], databases: [], keys: [] }) }),
-      subjects: async () => [],
+      network: () => ownNetworkOf(NETWORK),
+      subjects,
+      followed: { subjects, changes: () => new Map() },
+      aboutSeeded: () => undefined,
+      confirm: async () => undefined,
+      logEndsOf: async () => [],
+      dataVersionOf: async () => undefined,
+      isAsleep: () => false,
+      generationOf: () => undefined,
+      clock: trustedClock(nowMs),
       copy: async () => undefined,
       checkCopy: async () => undefined,
       checkRoom: async () => undefined,
       stateOf: () => 'living',
       logger,
-      nowMs: Date.now,
+      nowMs,
       random: () => 0.5,
       ...given,
     },
   )
+}
+
+let revision = 0
+
+/** A network whose content may have changed since the last call. */
+export const ownNetworkOf = (
+  id: string,
+  content: OwnNetwork['content'] = () => ({ nodes: [], databases: [], keys: [] }),
+): OwnNetwork => {
+  revision += 1
+  return { id, rank: 0, revision, content, endKeys: async () => undefined }
+}
+
+/** The clock of a network whose nodes all have this time. */
+export const trustedClock = (nowMs: () => number): BackupClock => ({
+  nowMs,
+  reachedMs: nowMs,
+  doubtMs: () => 0,
+  timesOf: (machineMs) => [machineMs],
+  settled: async () => undefined,
+})
+
+/** The parts of a node without replicas, for `createNodeBackups`. */
+export const nodeComponentsOf = ({
+  coordinator,
+  ...given
+}: { readonly coordinator: object } & Record<string, unknown>): NodeBackupsComponents => {
+  const [none, nothing] = [() => [], () => undefined]
+  return {
+    coordinator: {
+      ...{ databases: none, nodes: none, keys: none, record: nothing, onChanged: nothing, announceStore: nothing },
+      ask: async () => ({}),
+      ...coordinator,
+    },
+    removedReplicas: { list: none },
+    history: {},
+    clock: trustedClock(() => Date.now()),
+    isUp: () => true,
+    peerId: 'a',
+    logger,
+    ...given,
+  } as unknown as NodeBackupsComponents
+}
 
 /** What a node says about a generation of the database. */
 export const aboutOf = (generation: number): AboutCopy => ({

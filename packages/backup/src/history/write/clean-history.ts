@@ -30,7 +30,7 @@ export interface HistoryCleaning {
   readonly keepMs: number
   readonly keepEndedMs: number
   stateOf(database: string, generation: number): LifeState
-  readonly generationOf?: Cleaning['generationOf']
+  readonly generationOf: Cleaning['generationOf']
   /** By database: the ages of its backups at its last cleaning. Nothing expires while they stay the same. */
   readonly cleaned: Map<string, string>
   readonly signal: AbortSignal

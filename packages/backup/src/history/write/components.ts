@@ -31,7 +31,7 @@ export interface HistoryComponents {
     /** @returns undefined if there is no such replica, or if it cannot be read now */
     read(name: string, range: LogRange & { readonly signal: AbortSignal }): Promise<ReplicaRead | undefined>
     /** While this stays the same, a read of an awake replica finds nothing new. Undefined unless the replica is idle. @internal */
-    idleStamp?(name: string): string | undefined
+    idleStamp(name: string): string | undefined
     /** Keeps the entries after this index in the log. Undefined: none need to stay. */
     hold(name: string, afterIndex: number | undefined): void
   }
@@ -43,10 +43,8 @@ export interface HistoryComponents {
   readonly sqliteVersion: string
   /** False if this node cannot read or replay the log of its rqlited. It then copies databases as it does without a history. */
   readonly shipsLog: boolean
-  /** @deprecated It is not called: every network that this release serves has a history. */
-  level?(): number
-  /** Sends a request on `HISTORY_REPORT_PROTOCOL`, with a time limit. Without it, the node writes no packs. */
-  report?(peerId: string, payload: Uint8Array, signal: AbortSignal): Promise<unknown>
-  /** The same on `HISTORY_FILL_PROTOCOL`. Without it, a leader whose log begins after the stored history leaves a gap. @internal */
-  requestFill?(peerId: string, payload: Uint8Array, signal: AbortSignal): Promise<unknown>
+  /** Sends a request on `HISTORY_REPORT_PROTOCOL`, with a time limit. */
+  report(peerId: string, payload: Uint8Array, signal: AbortSignal): Promise<unknown>
+  /** The same on `HISTORY_FILL_PROTOCOL`. */
+  requestFill(peerId: string, payload: Uint8Array, signal: AbortSignal): Promise<unknown>
 }

@@ -17,10 +17,10 @@ export interface HistorySource extends HistoryComponents {
   changes(): ReadonlyMap<string, Subject | undefined>
   /** What is left on this node of databases that were deleted or replaced. */
   ended(): Promise<readonly Subject[]>
-  /** The other nodes that have a replica of a database. @default none */
-  peersOf?(database: string): readonly string[]
-  /** The name of a node in logs. @default its peer id */
-  labelOf?(peerId: string): string
+  /** The other nodes that have a replica of a database. */
+  peersOf(database: string): readonly string[]
+  /** The name of a node in logs. */
+  labelOf(peerId: string): string
   /** The last index of a database, if its replicas confirm now that it sleeps. */
   confirmAsleep(database: string): Promise<number | undefined>
 }
@@ -42,8 +42,6 @@ export interface WriterContext {
   readonly segments: HistoryStore
   readonly packs: PackStore
   readonly packer: Packer
-  /** Whether the nodes write packs, and report what they store. A program may leave `report` out. */
-  hasPacks(): boolean
   catalog(): BackupCatalog
   readonly setBacks: SetBacks
   /** Deletes what a purge covers, outside of packs. */

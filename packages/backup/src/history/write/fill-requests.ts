@@ -67,7 +67,7 @@ export class FillRequests {
       wait.hasWarned = true
       for (const { peerId, code, message: error } of failures)
         logger.warn('The history waits for another node to store entries that this replica lacks', {
-          ...{ database, node: source.labelOf?.(peerId) ?? peerId, code, error },
+          ...{ database, node: source.labelOf(peerId), code, error },
         })
     }
     // Later entries are of use only with a new image, which an ended database never gets.
@@ -95,9 +95,9 @@ export class FillRequests {
     const { database, clusterId } = this.#subject
     const payload = encodeMessage({ database, clusterId, ...missing })
     this.testimony = 'none'
-    const requests = (source.peersOf?.(database) ?? []).map(async (peerId) => {
+    const requests = source.peersOf(database).map(async (peerId) => {
       try {
-        const response = await source.requestFill?.(peerId, payload, signal)
+        const response = await source.requestFill(peerId, payload, signal)
         if (response instanceof Uint8Array && response.length === 0) this.testimony = 'compared'
         return []
       } catch (thrown) {

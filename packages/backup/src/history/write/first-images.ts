@@ -2,7 +2,7 @@ import { constants, copyFile, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { toDbClusterError } from '@dbcluster/protocol'
-import { clockOf, doubtOf } from '../../backup-clock.js'
+import { doubtOf } from '../../backup-clock.js'
 import type { BackupsComponents } from '../../backups-components.js'
 import type { Copy } from '../../catalog/copy.js'
 import { Attempts } from '../../schedule/attempts.js'
@@ -122,11 +122,11 @@ export class FirstImages {
 
   async #store({ database, seed, file }: Seed, made: Promise<unknown>): Promise<void> {
     const { aboutSeeded, nowMs } = this.#components
-    const [takenAtMs, doubt] = [nowMs(), doubtOf(clockOf(this.#components))]
+    const [takenAtMs, doubt] = [nowMs(), doubtOf(this.#components.clock)]
     try {
       // A restore gives the database its settings last.
       await made.catch(() => undefined)
-      const about = aboutSeeded?.(database, seed)
+      const about = aboutSeeded(database, seed)
       if (about === undefined) return
       const image = { file, about: { ...about, ...doubt }, takenAtMs }
       if (this.#storing.size > STORING_MAX && (await this.#waiting.add(image, seed))) return

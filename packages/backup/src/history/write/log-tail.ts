@@ -187,7 +187,6 @@ export class LogTail {
     this.#follows = !read.isAsleep && !read.isLeader
     const coversAll = options.coversAll === true || read.isAsleep
     if (!coversAll && !read.isLeader) {
-      if (!this.#components.hasPacks()) known.isStale = true
       this.pendingSinceMs = undefined
       return { standing, isDone: true }
     }

@@ -94,7 +94,7 @@ export class Replicas {
   }
 
   #onPresent(subject: Subject): void {
-    const { source, hasPacks } = this.#components
+    const { source } = this.#components
     const { database, clusterId, rest } = subject
     const last = this.#subjects.get(database)
     const before = last?.clusterId === clusterId ? last : undefined
@@ -107,8 +107,6 @@ export class Replicas {
     this.#subjects.set(database, subject)
     const hasRestChanged = before !== undefined && before.rest !== rest
     const known = this.#tails.get(clusterId)?.known
-    // Any node of a sleeping database may ship or purge it.
-    if (known !== undefined && hasRestChanged && !hasPacks()) known.isStale = true
     if (digestOfSettings(before?.settings) !== digestOfSettings(subject.settings)) known?.doubtImage()
     const track = this.#tracks.get(clusterId)
     if (track !== undefined) track.onChanged(subject)

@@ -24,7 +24,7 @@ export class Reporter {
 
   /** All databases of one pack share a request. */
   add(known: KnownHistory): void {
-    if (!this.#context.hasPacks() || known.subject.rest === 'ended') return
+    if (known.subject.rest === 'ended') return
     if (this.#changed.size === 0)
       this.#sent = Promise.all([this.#sent, nextTurn().then(() => this.#send())]).then(ignore)
     this.#changed.add(known)
@@ -51,7 +51,7 @@ export class Reporter {
     for (const known of this.#changed) {
       const report = known.report()
       if (report === undefined) continue
-      for (const peerId of source.peersOf?.(known.subject.database) ?? []) {
+      for (const peerId of source.peersOf(known.subject.database)) {
         if (!byPeer.has(peerId)) byPeer.set(peerId, [])
         byPeer.get(peerId)?.push(report)
       }
@@ -61,11 +61,7 @@ export class Reporter {
     const sending = [...byPeer].map(async ([peerId, reports]) => {
       try {
         while (reports.length > 0)
-          await source.report?.(
-            peerId,
-            encodeMessage({ store, reports: reports.splice(0, HISTORY_REPORTS_MAX) }),
-            signal,
-          )
+          await source.report(peerId, encodeMessage({ store, reports: reports.splice(0, HISTORY_REPORTS_MAX) }), signal)
       } catch (error) {
         logger.debug('A node did not take a report on the history', { peer_id: peerId, error: String(error) })
       }

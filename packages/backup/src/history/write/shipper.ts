@@ -21,10 +21,10 @@ export class Shipper {
 
   /** Runs a task that reads a log or the store, and may store segments. The next pack waits for it. */
   run<T>(task: (put: PutSegment) => Promise<T>, signal: AbortSignal): Promise<T> {
-    const { packer, segments, counts, hasPacks } = this.#context
+    const { packer, segments, counts } = this.#context
     const onRead = packer.expect()
     const put = async (segment: Segment, releaseSlot: () => void): Promise<void> => {
-      const isPacked = hasPacks() && segment.name.bytes < PACKED_MAX_BYTES
+      const isPacked = segment.name.bytes < PACKED_MAX_BYTES
       const storing = isPacked ? packer.add(segment) : segments.put(segment, signal)
       onRead()
       if (isPacked) releaseSlot()

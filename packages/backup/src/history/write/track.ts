@@ -135,7 +135,7 @@ export class Track {
   /** Most awake databases are idle, and a read of each log at each tick would take a tenth of the node's time. */
   async #shipNews(signal: AbortSignal): Promise<Standing | undefined> {
     const [{ source, catalog }, idle] = [this.#components, this.#idle]
-    const ofLog = source.logs.idleStamp?.(this.#subject.database)
+    const ofLog = source.logs.idleStamp(this.#subject.database)
     // A set-back that is found in an earlier generation begins a new lineage for this one too.
     const stamp = ofLog && `${ofLog} ${catalog().setBackMarks.countOf(this.#subject)}`
     if (idle !== undefined && idle.stamp === stamp && !(idle.standing.isLeader && this.tail.known.isStale))

@@ -19,6 +19,7 @@ import {
   signal,
   writeContent,
 } from '../backup-node.js'
+import { unpacking } from '../unpacking.js'
 import { ModelClocks } from './clocks.js'
 import { applyWrite, RaftDatabase } from './raft-database.js'
 
@@ -40,7 +41,7 @@ export class HistoryNetwork {
   readonly folder = mkdtempSync(join(tmpdir(), 'dbcluster-history-'))
   nowMs = Date.UTC(2027, 0, 1)
   /** Nodes that start without it store segments and no packs, as release 0.3.0 did. */
-  hasReports = true
+  keepsPacks = true
   /** Whether new databases begin asleep, from a snapshot. */
   createsByFiles = false
   sqliteVersion = '3.45.1'
@@ -197,7 +198,14 @@ export class HistoryNetwork {
   start(id: number): void {
     const holds = new Map<string, number | undefined>()
     this.clocks.restart(id)
-    this.nodes.set(id, { holds, backups: createBackups(this.store, this.folder, this.#componentsOf(id, holds)) })
+    this.nodes.set(id, {
+      holds,
+      backups: createBackups(
+        this.keepsPacks ? this.store : unpacking(this.store),
+        this.folder,
+        this.#componentsOf(id, holds),
+      ),
+    })
     this.clocks.exchange()
     for (const database of this.#living()) database.replicaOn(id).applied = database.lastIndex
   }
@@ -288,9 +296,9 @@ export class HistoryNetwork {
     }
   }
 
-  /** Restarts the nodes that are up, with reports or without. */
-  useReports(hasReports: boolean): void {
-    this.hasReports = hasReports
+  /** Restarts the nodes that are up, with packs or without. */
+  usePacks(keepsPacks: boolean): void {
+    this.keepsPacks = keepsPacks
     for (const id of [...this.nodes.keys()]) this.start(id)
   }
 
@@ -328,13 +336,12 @@ export class HistoryNetwork {
             : entry,
         ),
       peersOf: () => ['0', '1', '2'].filter((peerId) => peerId !== String(id)),
-      ...(this.hasReports && {
-        report: async (peerId, payload) => {
-          const peer = this.nodes.get(Number(peerId))
-          if (peer === undefined || this.losesReport()) throw new Error('the node does not answer')
-          await peer.backups.takeReports(payload)
-        },
-      }),
+      labelOf: (peerId) => peerId,
+      report: async (peerId, payload) => {
+        const peer = this.nodes.get(Number(peerId))
+        if (peer === undefined || this.losesReport()) throw new Error('the node does not answer')
+        await peer.backups.takeReports(payload)
+      },
       requestFill: async (peerId, payload) => {
         const peer = this.nodes.get(Number(peerId))
         if (peer === undefined) throw new Error('the node does not answer')

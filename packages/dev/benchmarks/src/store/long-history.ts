@@ -1,8 +1,8 @@
 import { copyFile, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { BackupCatalog, type BackupStore, Backups, type BackupsComponents } from '@dbcluster/backup'
-import { type HistoryRecord, LEVEL } from '@dbcluster/protocol'
+import { BackupCatalog, type BackupStore, Backups, type BackupsComponents, StoredSleepers } from '@dbcluster/backup'
+import type { HistoryRecord } from '@dbcluster/protocol'
 import { QUIET_LOGGER } from '../quiet.js'
 import { INTERVALS } from './requests.js'
 
@@ -37,10 +37,32 @@ export const generateDay = async (store: BackupStore, database: string): Promise
   let [nowMs, command]: [number, HistoryRecord | undefined] = [beganMs, undefined]
   const lastIndex = (): number => 1 + (nowMs - beganMs) / INTERVALS.historyMs
   const subject = { database, ...TIMELINE, rank: 0 }
+  const nothing = async (): Promise<undefined> => undefined
   const components: BackupsComponents = {
     ...{ logger: QUIET_LOGGER, nowMs: () => nowMs, random: () => 0, stateOf: () => 'living', subjects: async () => [] },
     ...{ checkCopy: async () => undefined, checkRoom: async () => undefined },
-    network: () => ({ id: network, rank: 0, content: () => ({ nodes: [], databases: [], keys: [] }) }),
+    network: () => ({
+      id: network,
+      rank: 0,
+      content: () => ({ nodes: [], databases: [], keys: [] }),
+      revision: 0,
+      endKeys: nothing,
+    }),
+    ...{ followed: { subjects: async () => [], changes: () => new Map() }, aboutSeeded: () => undefined },
+    ...{
+      confirm: nothing,
+      dataVersionOf: nothing,
+      logEndsOf: async () => [],
+      isAsleep: () => false,
+      generationOf: () => 1,
+    },
+    clock: {
+      nowMs: () => nowMs,
+      reachedMs: () => nowMs,
+      doubtMs: () => 0,
+      timesOf: (atMs) => [atMs],
+      settled: nothing,
+    },
     copy: async (_, to) => {
       await copyFile(file, to)
       const { replication_factor, foreign_keys, rqlite_major } = record
@@ -49,12 +71,13 @@ export const generateDay = async (store: BackupStore, database: string): Promise
       return { about: { ...about, generation: 1, cluster_id: TIMELINE.clusterId }, position, isImage: true }
     },
     history: {
-      ...{ sqliteVersion, shipsLog: true, level: () => LEVEL, peersOf: () => [], report: async () => undefined },
+      ...{ sqliteVersion, shipsLog: true, peersOf: () => [], labelOf: String, report: nothing, requestFill: nothing },
       ...{ ended: async () => [], confirmAsleep: async () => undefined, annotate: async (_, entries) => entries },
       removedReplicas: { readLog: async () => undefined },
       changes: () => new Map([[subject.clusterId, subject]]),
       logs: {
         hold: () => undefined,
+        idleStamp: () => undefined,
         read: async (_, { afterIndex }) => {
           const entries = Array.from({ length: Math.max(0, lastIndex() - Math.max(1, afterIndex)) }, (_entry, at) => {
             const index = Math.max(1, afterIndex) + 1 + at
@@ -67,7 +90,11 @@ export const generateDay = async (store: BackupStore, database: string): Promise
     },
   }
   const history = { intervalMs: INTERVALS.historyMs, keepMs: 7 * DAY_MS }
-  const backups = new Backups({ store, directory, history, intervalMs: DAY_MS, keepMs: 7 * DAY_MS }, components)
+  const sleepers = new StoredSleepers(`${directory}.json`, QUIET_LOGGER)
+  const backups = new Backups(
+    { store, directory, history, sleepers, intervalMs: DAY_MS, keepMs: 7 * DAY_MS },
+    components,
+  )
   const describe = (one: HistoryRecord): [] => {
     command ??= one
     return []
