@@ -77,7 +77,7 @@ const layerRules = ([name, { imports, types = [] }]) => {
 }
 
 const PORTABLE_BASE =
-  '^packages/base/src/(portable|backoff|lru-map|mutex|network-clock|suggest|suspend-watch|uuid|vector)[.]ts$'
+  '^packages/base/src/(portable|backoff|keyed-limit|lru-map|network-clock|suggest|suspend-watch|uuid|vector)[.]ts$'
 
 /** Packages that run in browsers or in the simulation: nothing of Node.js in them. */
 const noNode = (name, from) =>
@@ -188,8 +188,8 @@ export default {
       name: 'no-dev-dependency-in-src',
       severity: 'error',
       comment:
-        'what a published package runs is a dependency; apps and private packages are bundled, and types may come from devDependencies',
-      from: { path: '^(packages|packages/dev)/[^/]+/src/', pathNot: '[.]test[.]ts$' },
+        'what a published package runs is a dependency; apps, private packages and the SDK are bundled, and types may come from devDependencies',
+      from: { path: '^(packages|packages/dev)/[^/]+/src/', pathNot: '[.]test[.]ts$|^packages/client/' },
       to: {
         pathNot: anyOf(['base', 'replica', 'admin', 'jobs']),
         dependencyTypes: ['npm-dev'],

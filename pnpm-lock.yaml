@@ -27,6 +27,9 @@ catalogs:
     '@codemirror/view':
       specifier: 6.44.3
       version: 6.44.3
+    '@exodus/bytes':
+      specifier: 1.16.0
+      version: 1.16.0
     '@hono/node-server':
       specifier: 2.1.8
       version: 2.1.8
@@ -147,6 +150,9 @@ catalogs:
     datastore-core:
       specifier: 12.0.1
       version: 12.0.1
+    delay:
+      specifier: 7.0.0
+      version: 7.0.0
     drizzle-orm:
       specifier: 0.45.4
       version: 0.45.4
@@ -171,12 +177,21 @@ catalogs:
     kysely:
       specifier: 0.28.19
       version: 0.28.19
+    leven:
+      specifier: 4.1.0
+      version: 4.1.0
     libp2p:
       specifier: 3.3.11
       version: 3.3.11
     lossless-json:
       specifier: 4.3.3
       version: 4.3.3
+    lru-cache:
+      specifier: 11.2.2
+      version: 11.2.2
+    p-limit:
+      specifier: 7.3.3
+      version: 7.3.3
     p-queue:
       specifier: 9.3.5
       version: 9.3.5
@@ -216,6 +231,9 @@ catalogs:
     string-width:
       specifier: 8.3.0
       version: 8.3.0
+    toad-cache:
+      specifier: 3.7.4
+      version: 3.7.4
     tsup:
       specifier: 8.5.1
       version: 8.5.1
@@ -371,12 +389,18 @@ importers:
       commander:
         specifier: 'catalog:'
         version: 14.0.3
+      delay:
+        specifier: 'catalog:'
+        version: 7.0.0
       esbuild:
         specifier: 'catalog:'
         version: 0.28.1
       jest:
         specifier: 'catalog:'
         version: 30.5.2(@types/node@20.19.43)
+      p-limit:
+        specifier: 'catalog:'
+        version: 7.3.3
       picocolors:
         specifier: 'catalog:'
         version: 1.1.1
@@ -432,6 +456,9 @@ importers:
       '@dbcluster/testkit':
         specifier: workspace:*
         version: link:../../packages/dev/testkit
+      '@exodus/bytes':
+        specifier: 'catalog:'
+        version: 1.16.0(@noble/hashes@2.4.0)
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2
@@ -639,6 +666,9 @@ importers:
       '@dbcluster/sql':
         specifier: workspace:*
         version: link:../sql
+      p-limit:
+        specifier: 'catalog:'
+        version: 7.3.3
     devDependencies:
       '@jest/globals':
         specifier: 'catalog:'
@@ -667,6 +697,9 @@ importers:
       jose:
         specifier: 'catalog:'
         version: 6.2.17
+      lru-cache:
+        specifier: 'catalog:'
+        version: 11.2.2
     devDependencies:
       '@dbcluster/base':
         specifier: workspace:*
@@ -713,9 +746,15 @@ importers:
       aws4fetch:
         specifier: 'catalog:'
         version: 1.0.20
-      p-queue:
+      delay:
         specifier: 'catalog:'
-        version: 9.3.5
+        version: 7.0.0
+      lru-cache:
+        specifier: 'catalog:'
+        version: 11.2.2
+      p-limit:
+        specifier: 'catalog:'
+        version: 7.3.3
     devDependencies:
       '@dbcluster/base':
         specifier: workspace:*
@@ -750,6 +789,15 @@ importers:
       '@dbcluster/protocol':
         specifier: workspace:*
         version: link:../protocol
+      leven:
+        specifier: 'catalog:'
+        version: 4.1.0
+      lru-cache:
+        specifier: 'catalog:'
+        version: 11.2.2
+      p-limit:
+        specifier: 'catalog:'
+        version: 7.3.3
     devDependencies:
       '@jest/globals':
         specifier: 'catalog:'
@@ -784,6 +832,9 @@ importers:
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2
+      '@noble/hashes':
+        specifier: 'catalog:'
+        version: 2.4.0
       '@swc/core':
         specifier: 'catalog:'
         version: 1.16.22
@@ -793,12 +844,21 @@ importers:
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
+      delay:
+        specifier: 'catalog:'
+        version: 7.0.0
       esbuild:
         specifier: 'catalog:'
         version: 0.28.1
       jest:
         specifier: 'catalog:'
         version: 30.5.2(@types/node@20.19.43)
+      p-limit:
+        specifier: 'catalog:'
+        version: 7.3.3
+      toad-cache:
+        specifier: 'catalog:'
+        version: 3.7.4
       tsup:
         specifier: 'catalog:'
         version: 8.5.1(@swc/core@1.16.22)(jiti@2.7.0)(typescript@5.9.3)(yaml@2.9.1)
@@ -817,6 +877,9 @@ importers:
       ajv:
         specifier: 'catalog:'
         version: 8.20.0
+      leven:
+        specifier: 'catalog:'
+        version: 4.1.0
       yaml:
         specifier: 'catalog:'
         version: 2.9.1
@@ -1299,9 +1362,18 @@ importers:
       hono:
         specifier: 'catalog:'
         version: 4.13.19
+      leven:
+        specifier: 'catalog:'
+        version: 4.1.0
       lossless-json:
         specifier: 'catalog:'
         version: 4.3.3
+      lru-cache:
+        specifier: 'catalog:'
+        version: 11.2.2
+      p-limit:
+        specifier: 'catalog:'
+        version: 7.3.3
       prom-client:
         specifier: 'catalog:'
         version: 15.1.3
@@ -1375,6 +1447,9 @@ importers:
       '@dbcluster/sql':
         specifier: workspace:*
         version: link:../sql
+      p-limit:
+        specifier: 'catalog:'
+        version: 7.3.3
     devDependencies:
       '@jest/globals':
         specifier: 'catalog:'
@@ -1418,6 +1493,9 @@ importers:
       '@sinclair/typebox':
         specifier: 'catalog:'
         version: 0.34.52
+      p-limit:
+        specifier: 'catalog:'
+        version: 7.3.3
     devDependencies:
       '@jest/globals':
         specifier: 'catalog:'
@@ -1449,6 +1527,9 @@ importers:
       '@sinclair/typebox':
         specifier: 'catalog:'
         version: 0.34.52
+      p-limit:
+        specifier: 'catalog:'
+        version: 7.3.3
       p-queue:
         specifier: 'catalog:'
         version: 9.3.5
@@ -1535,6 +1616,12 @@ importers:
       '@sinclair/typebox':
         specifier: 'catalog:'
         version: 0.34.52
+      lru-cache:
+        specifier: 'catalog:'
+        version: 11.2.2
+      p-limit:
+        specifier: 'catalog:'
+        version: 7.3.3
       prom-client:
         specifier: 'catalog:'
         version: 15.1.3
@@ -1623,6 +1710,12 @@ importers:
       libp2p:
         specifier: 'catalog:'
         version: 3.3.11
+      lru-cache:
+        specifier: 'catalog:'
+        version: 11.2.2
+      p-limit:
+        specifier: 'catalog:'
+        version: 7.3.3
       uint8arraylist:
         specifier: 'catalog:'
         version: 3.0.2
@@ -1752,6 +1845,12 @@ importers:
       '@dbcluster/sql':
         specifier: workspace:*
         version: link:../sql
+      lru-cache:
+        specifier: 'catalog:'
+        version: 11.2.2
+      p-limit:
+        specifier: 'catalog:'
+        version: 7.3.3
       p-queue:
         specifier: 'catalog:'
         version: 9.3.5
@@ -1816,6 +1915,9 @@ importers:
       '@sqlite.org/sqlite-wasm':
         specifier: 'catalog:'
         version: 3.50.4-build1
+      lru-cache:
+        specifier: 'catalog:'
+        version: 11.2.2
       re2js:
         specifier: 'catalog:'
         version: 2.12.0
@@ -1883,6 +1985,9 @@ importers:
       '@dbcluster/sql':
         specifier: workspace:*
         version: link:../sql
+      p-limit:
+        specifier: 'catalog:'
+        version: 7.3.3
     devDependencies:
       '@dbcluster/ports':
         specifier: workspace:*
@@ -1917,6 +2022,15 @@ importers:
       '@peculiar/asn1-x509':
         specifier: 'catalog:'
         version: 2.11.1
+      delay:
+        specifier: 'catalog:'
+        version: 7.0.0
+      lru-cache:
+        specifier: 'catalog:'
+        version: 11.2.2
+      p-limit:
+        specifier: 'catalog:'
+        version: 7.3.3
       p-queue:
         specifier: 'catalog:'
         version: 9.3.5
@@ -2028,6 +2142,9 @@ importers:
       '@dbcluster/sql':
         specifier: workspace:*
         version: link:../sql
+      lru-cache:
+        specifier: 'catalog:'
+        version: 11.2.2
       prom-client:
         specifier: 'catalog:'
         version: 15.1.3
@@ -2065,6 +2182,12 @@ importers:
       '@dbcluster/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@exodus/bytes':
+        specifier: 'catalog:'
+        version: 1.16.0(@noble/hashes@2.4.0)
+      lru-cache:
+        specifier: 'catalog:'
+        version: 11.2.2
       sqlite3-parser:
         specifier: 'catalog:'
         version: 0.7.1
@@ -2788,6 +2911,15 @@ packages:
     engines: {node: '>=18'}
     cpu: [x64]
     os: [win32]
+
+  '@exodus/bytes@1.16.0':
+    resolution: {integrity: sha512-IcpW84uEn3N7ETtNZMlxKhfl6Pec8rUNGOTBtWbK1FKhJxIFAptZyVrvVRVBimAJxJCgc3PxepxkdWWG4DVzfA==}
+    engines: {node: ^20.19.0 || ^22.12.0 || >=24.0.0}
+    peerDependencies:
+      '@noble/hashes': ^1.8.0 || ^2.0.0
+    peerDependenciesMeta:
+      '@noble/hashes':
+        optional: true
 
   '@hono/node-server@2.1.8':
     resolution: {integrity: sha512-jdf7FHh6A1lzjpHHQUgxsg2GeER2vMetnAOfeActzcoli6jamlK+NAwL6Dsr5Fl3BS3tYUQzCdtZjU8Qxv7bEA==}
@@ -5613,6 +5745,10 @@ packages:
     resolution: {integrity: sha512-qsda+H8jTaUaN/x5vzW2rzc+8Rw4TAQ/4KjB46IwK5VH+IlVeeeje/EoZRpiXvIqjFgK84QffqPztGI3VBLG1A==}
     engines: {node: '>=6'}
 
+  leven@4.1.0:
+    resolution: {integrity: sha512-KZ9W9nWDT7rF7Dazg8xyLHGLrmpgq2nVNFUckhqdW3szVP6YhCpp/RAnpmVExA9JvrMynjwSLVrEj3AepHR6ew==}
+    engines: {node: ^12.20.0 || ^14.13.1 || >=16.0.0}
+
   libp2p@3.3.11:
     resolution: {integrity: sha512-+J3Dw1RnGdcpQaPN1HD+Z6xVS3qY0vnsqE2Tu//pfoiJxabaZVkc2FBNnNQ1Sj+Th2qoloeJ11jvxuNXSa1gtA==}
 
@@ -5651,6 +5787,10 @@ packages:
 
   lru-cache@10.4.3:
     resolution: {integrity: sha512-JNAzZcXrCt42VGLuYz0zfAzDfAvJWW6AfYlDBQyDV5DClI2m5sAmK+OIO7s59XfsRsWHp02jAJrRadPRGTt6SQ==}
+
+  lru-cache@11.2.2:
+    resolution: {integrity: sha512-F9ODfyqML2coTIsQpSkRHnLSZMtkU8Q+mSfcaIyKwy58u+8k5nvAYeiNhsyMARvzNcXJ9QfWVrcPsC9e9rAxtg==}
+    engines: {node: 20 || >=22}
 
   lru-cache@11.5.3:
     resolution: {integrity: sha512-U4N8FgzmWxc8k1VH8Kr6lQg18U7Fjvby6wXHVRX/ZZ7IwWbRMgrRbP0Wrb5q5NVinryp4SQampHKdvtecItxUg==}
@@ -5887,6 +6027,10 @@ packages:
   p-limit@3.1.0:
     resolution: {integrity: sha512-TYOanM3wGwNGsZN2cVTYPArw454xnXj5qmWF1bEoAc4+cU/ol7GVh7odevjp1FNHduHc3KZMcFduxU5Xc6uJRQ==}
     engines: {node: '>=10'}
+
+  p-limit@7.3.3:
+    resolution: {integrity: sha512-SKgVvDU5TNIxQ4r30U75BNLC6a+6GOEjngrk/ysM5+Zu3oJuk1SC5ApzIzY/7PjCEjoVPMWJ0zho/4QUiEB7TQ==}
+    engines: {node: '>=20'}
 
   p-locate@4.1.0:
     resolution: {integrity: sha512-R79ZZ/0wAxKGu3oYMlz8jy/kbhsNrS7SKZ7PxEHBgJ5+F2mtFW2fK2cOtBh1cHYkQsbzFV7I+EoRKe6Yt0oK7A==}
@@ -6518,6 +6662,10 @@ packages:
     resolution: {integrity: sha512-65P7iz6X5yEr1cwcgvQxbbIw7Uk3gOy5dIdtZ4rDveLqhrdJP+Li/Hx6tyK0NEb+2GCyneCMJiGqrADCSNk8sQ==}
     engines: {node: '>=8.0'}
 
+  toad-cache@3.7.4:
+    resolution: {integrity: sha512-m1TdR/rvT7kgGJZhspNtXdsdYk0fddFpJJFlG5s+UkPFo6lkLoZ3YLOaovPYjq1R75NP5JfeTlSHaOsE09peCg==}
+    engines: {node: '>=20'}
+
   toidentifier@1.0.1:
     resolution: {integrity: sha512-o5sSPKEkg/DIQNmH43V0/uerLrpzVedkUh8tGNvaeXpfpuwjKenlSox/2O/BTlZUtEe+JG7s5YhEz608PlAHRA==}
     engines: {node: '>=0.6'}
@@ -6832,6 +6980,10 @@ packages:
   yocto-queue@0.1.0:
     resolution: {integrity: sha512-rVksvsnNCdJ/ohGc6xgPwyN8eheCxsiLM8mxuE/t/mOVqJewPuO1miLpTHQiRgTKCLexL4MeAFVagts7HmNZ2Q==}
     engines: {node: '>=10'}
+
+  yocto-queue@1.2.2:
+    resolution: {integrity: sha512-4LCcse/U2MHZ63HAJVE+v71o7yOdIe4cZ70Wpf8D/IyjDKYQLV5GD46B+hSTjJsvV5PztjvHoU580EftxjDZFQ==}
+    engines: {node: '>=12.20'}
 
   zod@4.6.7:
     resolution: {integrity: sha512-g8W2D2kU6a8untc053fX1uVBKzM7yqAxW/3zwk83+6RyF2+SKOuV+c0wBDhUwzV1PaGapmZH+rmcUzPf+3CGwg==}
@@ -7485,6 +7637,10 @@ snapshots:
 
   '@esbuild/win32-x64@0.28.1':
     optional: true
+
+  '@exodus/bytes@1.16.0(@noble/hashes@2.4.0)':
+    optionalDependencies:
+      '@noble/hashes': 2.4.0
 
   '@hono/node-server@2.1.8(hono@4.13.19)':
     dependencies:
@@ -10314,6 +10470,8 @@ snapshots:
 
   leven@3.1.0: {}
 
+  leven@4.1.0: {}
+
   libp2p@3.3.11:
     dependencies:
       '@chainsafe/is-ip': 2.1.0
@@ -10385,6 +10543,8 @@ snapshots:
   lossless-json@4.3.3: {}
 
   lru-cache@10.4.3: {}
+
+  lru-cache@11.2.2: {}
 
   lru-cache@11.5.3: {}
 
@@ -10643,6 +10803,10 @@ snapshots:
   p-limit@3.1.0:
     dependencies:
       yocto-queue: 0.1.0
+
+  p-limit@7.3.3:
+    dependencies:
+      yocto-queue: 1.2.2
 
   p-locate@4.1.0:
     dependencies:
@@ -11201,6 +11365,8 @@ snapshots:
     dependencies:
       is-number: 7.0.0
 
+  toad-cache@3.7.4: {}
+
   toidentifier@1.0.1: {}
 
   tree-kill@1.2.2: {}
@@ -11537,5 +11703,7 @@ snapshots:
   ylru@1.4.0: {}
 
   yocto-queue@0.1.0: {}
+
+  yocto-queue@1.2.2: {}
 
   zod@4.6.7: {}

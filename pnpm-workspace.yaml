@@ -13,6 +13,7 @@ catalog:
   "@codemirror/language": 6.13.1
   "@codemirror/state": 6.7.6
   "@codemirror/view": 6.44.3
+  "@exodus/bytes": 1.16.0
   "@hono/node-server": 2.1.8
   "@jest/globals": 30.5.2
   "@lezer/highlight": 1.2.5
@@ -53,6 +54,7 @@ catalog:
   commander: 14.0.3
   csv-parse: 7.0.3
   datastore-core: 12.0.1
+  delay: 7.0.0
   drizzle-orm: 0.45.4
   esbuild: 0.28.1
   fast-check: 4.10.2
@@ -61,8 +63,12 @@ catalog:
   jose: 6.2.17
   knex: 3.3.0
   kysely: 0.28.19
+  leven: 4.1.0
   libp2p: 3.3.11
   lossless-json: 4.3.3
+  # The last version under the ISC licence. Later ones have BlueOak-1.0.0, which .ci/licences.mjs does not allow.
+  lru-cache: 11.2.2
+  p-limit: 7.3.3
   p-queue: 9.3.5
   pg: 8.23.1
   picocolors: 1.1.1
@@ -77,6 +83,7 @@ catalog:
   sqlite-wasm-reads: npm:@sqlite.org/sqlite-wasm@3.53.4-build1
   sqlite3-parser: 0.7.1
   string-width: 8.3.0
+  toad-cache: 3.7.4
   tsup: 8.5.1
   typeorm: 1.1.1
   typescript: 7.1.2

@@ -9,6 +9,7 @@ import ts from 'typescript'
 import { build } from './bootstrap/build.mjs'
 import { ROOT } from './bootstrap/paths.mjs'
 import { pnpmEnvironment } from './bootstrap/pnpm.mjs'
+import { writeNotices } from './notices.mjs'
 
 const PACKAGE = join(ROOT, 'apps/cli')
 const DIST = join(PACKAGE, 'dist')
@@ -39,22 +40,6 @@ const addTesting = () => {
   writeFileSync(join(DIST, 'testing.js'), withClient(read(DIST, 'testing.js')))
 }
 
-/** esbuild writes the path of each bundled file into a comment. */
-const BUNDLED = /^\s*\/\/ \.\.\/\.\.\/(node_modules\/\.pnpm\/[^/]+\/node_modules\/(?:@[^/]+\/)?[^/]+)\//gm
-
-const addLicences = () => {
-  const folders = readdirSync(DIST)
-    .filter((name) => /\.c?js$/.test(name))
-    .flatMap((name) => [...read(DIST, name).matchAll(BUNDLED)].map(([, folder]) => join(ROOT, folder)))
-  if (folders.length === 0) throw new Error(`the programs in ${DIST} name no bundled library`)
-  const notices = [...new Set(folders)].sort().map((folder) => {
-    const { name, version, license } = JSON.parse(read(folder, 'package.json'))
-    const files = readdirSync(folder).filter((file) => /^(licen[cs]e|notice|copying)/i.test(file))
-    return [`===== ${name} ${version} (${license})`, ...files.map((file) => read(folder, file).trim())].join('\n\n')
-  })
-  writeFileSync(join(DIST, 'THIRD-PARTY-NOTICES.txt'), `${notices.join('\n\n')}\n`)
-}
-
 /** The units of apps/node start a folder in /opt. Those of the package start its commands, wherever npm has put them. */
 const addDeploymentFiles = () => {
   const from = join(ROOT, 'apps/node')
@@ -69,5 +54,5 @@ const code = await build(['dbcluster', '@dbcluster/client'], await pnpmEnvironme
 if (code !== 0) process.exit(code)
 addClient()
 addTesting()
-addLicences()
+writeNotices(DIST)
 addDeploymentFiles()

@@ -21,6 +21,8 @@ const libraries = () => {
   const ofNetwork = readdirSync(sources, { recursive: true })
     .filter((file) => file.endsWith('.ts'))
     .flatMap((file) => [...readFileSync(join(sources, file), 'utf8').matchAll(IMPORT)].map(([, name]) => name))
+    // jest would get the bundle too, in place of its own older version.
+    .filter((name) => name !== 'p-limit')
   return {
     ...Object.fromEntries(ofNetwork.sort().map((name) => [name, 'network'])),
     '@sinclair/typebox': 'protocol',

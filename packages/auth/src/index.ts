@@ -15,7 +15,6 @@ export {
 export { authorize } from './authorize.js'
 export { checkLife } from './check-life.js'
 export { TOKEN_PURPOSE, type TokenClaims } from './database-token.js'
-export { LruMap } from './deprecated.js'
 export type { JwtIssuer } from './jwt-issuer.js'
 export { VERIFIED_TOKENS_MAX } from './jwt-verifier.js'
 export { type FetchKeySet, KEY_SET_MAX_BYTES } from './key-set.js'

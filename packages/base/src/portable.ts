@@ -1,4 +1,5 @@
 export { type Backoff, backoffMs, withJitter } from './backoff.js'
+export { KeyedLimit } from './keyed-limit.js'
 export { LruMap, type LruMapInit } from './lru-map.js'
 export { KeyedMutex, Mutex } from './mutex.js'
 export { CLOCK_TOLERANCE_MS, type ClockReading, NetworkClock, type NetworkTime } from './network-clock.js'

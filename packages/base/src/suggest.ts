@@ -1,3 +1,5 @@
+import leven from 'leven'
+
 /** Optional settings of {@link suggest}. */
 export interface SuggestOptions {
   /**
@@ -26,20 +28,8 @@ export const suggest = (
 
 const normalize = (word: string): string => word.toLowerCase().replaceAll(/[-_]/g, '')
 
-/** Counts insertions, deletions, replacements and swaps of neighbouring characters (optimal string alignment). */
+/** A swap of two letters is one typing error, but two edits for the library. */
 const editDistance = (a: string, b: string): number => {
-  let twoAbove: number[] = []
-  let above = Array.from({ length: b.length + 1 }, (_, at) => at)
-  for (let i = 1; i <= a.length; i++) {
-    const row = [i]
-    for (let j = 1; j <= b.length; j++) {
-      const replaced = (above[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1)
-      const isSwap = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1]
-      const swapped = isSwap ? (twoAbove[j - 2] ?? 0) + 1 : replaced
-      row.push(Math.min(replaced, swapped, (above[j] ?? 0) + 1, (row[j - 1] ?? 0) + 1))
-    }
-    twoAbove = above
-    above = row
-  }
-  return above[b.length] ?? 0
+  const edits = leven(a, b)
+  return edits === 2 && [...a].sort().join() === [...b].sort().join() ? 1 : edits
 }

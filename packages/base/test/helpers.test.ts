@@ -8,9 +8,8 @@ import {
   Deadline,
   diskSpace,
   freeBytes,
-  KeyedMutex,
+  KeyedLimit,
   LruMap,
-  Mutex,
   monotonicMs,
   suggest,
   withJitter,
@@ -51,30 +50,16 @@ describe('LruMap', () => {
   })
 })
 
-describe('mutexes', () => {
-  const task = (events: string[], name: string) => async (): Promise<string> => {
+it('runs the tasks of a key one at a time, also after a failure, and those of another key meanwhile', async () => {
+  const [limit, events] = [new KeyedLimit(1), [] as string[]]
+  const task = (name: string) => async (): Promise<void> => {
     events.push(`${name} starts`)
     await nextTurn()
     events.push(`${name} ends`)
     if (name === 'a') throw new Error('a failed')
-    return name
   }
-
-  it('runs tasks one at a time, also after a failure', async () => {
-    const [mutex, events] = [new Mutex(), [] as string[]]
-    const results = Promise.allSettled(['a', 'b'].map((name) => mutex.run(task(events, name))))
-    await mutex.idle()
-    expect(events).toEqual(['a starts', 'a ends', 'b starts', 'b ends'])
-    expect(await results).toMatchObject([{ status: 'rejected' }, { value: 'b' }])
-  })
-
-  it('runs tasks with different keys at the same time', async () => {
-    const [mutex, events] = [new KeyedMutex(), [] as string[]]
-    const keys = Object.entries({ a: 'x', b: 'x', c: 'y' })
-    void Promise.allSettled(keys.map(([name, key]) => mutex.run(key, task(events, name))))
-    await mutex.idle()
-    expect(events).toEqual(['a starts', 'c starts', 'a ends', 'b starts', 'c ends', 'b ends'])
-  })
+  await Promise.allSettled(Object.entries({ a: 'x', b: 'x', c: 'y' }).map(([name, key]) => limit.run(key, task(name))))
+  expect(events).toEqual(['a starts', 'c starts', 'a ends', 'b starts', 'c ends', 'b ends'])
 })
 
 describe('Deadline', () => {

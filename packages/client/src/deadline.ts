@@ -1,4 +1,5 @@
 import { Cancellation, type CancelSignal, DbClusterError } from '@dbcluster/protocol/client'
+import delay from 'delay'
 
 /** The time limit of one call and its caller's signal, joined to one signal. */
 export interface Deadline {
@@ -59,16 +60,7 @@ export const startDeadline = ({ timeoutMs, signal, closing }: DeadlineInit): Dea
 
 /** Waits; ends early, without an error, when the signal aborts. */
 export const pause = (delayMs: number, signal: CancelSignal): Promise<void> =>
-  new Promise((resolve) => {
-    if (signal.aborted) return resolve()
-    const done = (): void => {
-      clearTimeout(timer)
-      signal.removeEventListener('abort', done)
-      resolve()
-    }
-    const timer = setTimeout(done, delayMs)
-    signal.addEventListener('abort', done, { once: true })
-  })
+  delay<void>(delayMs, { signal: signal as AbortSignal }).catch(() => undefined)
 
 /** A controller that aborts with the deadline: `fetch` takes no other signal. */
 export const abortControllerOf = ({ signal }: Deadline): AbortController => {

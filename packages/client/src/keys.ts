@@ -1,4 +1,5 @@
 import { checkDatabaseName, DbClusterError } from '@dbcluster/protocol/client'
+import { bytesToHex } from '@noble/hashes/utils.js'
 import type { KeyInfo, TokenInfo } from '../generated/operations.js'
 import { CALL_OPTIONS, type Caller, type CallOptions } from './caller.js'
 import { checkCredentialOptions, type OptionNames } from './check-options.js'
@@ -55,7 +56,7 @@ export const createKeySecret = async (secret: string = randomId() + randomId()):
       hint: 'serve it over HTTPS, or make the key on your server',
     })
   const digest = new Uint8Array(await crypto.subtle.digest('SHA-256', new TextEncoder().encode(secret)))
-  const hex = Array.from(digest, (byte) => byte.toString(16).padStart(2, '0')).join('')
+  const hex = bytesToHex(digest)
   return { hash: `sha256:${hex}`, keyOf: (id) => `dbc_${id}_${secret}` }
 }
 

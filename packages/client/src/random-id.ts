@@ -1,3 +1,4 @@
+import { bytesToHex } from '@noble/hashes/utils.js'
+
 /** 128 random bits; `crypto.randomUUID` exists in secure contexts only. */
-export const randomId = (): string =>
-  Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, '0')).join('')
+export const randomId = (): string => bytesToHex(crypto.getRandomValues(new Uint8Array(16)))

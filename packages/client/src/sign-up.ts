@@ -1,4 +1,5 @@
 import { checkDatabaseName, DbClusterError, OPERATION_FIELDS, timeLimitMs } from '@dbcluster/protocol/client'
+import delay from 'delay'
 import type { SettingsChange } from '../generated/operations.js'
 import { CALL_OPTIONS, type Caller, type CallOptions, callOptionsOf } from './caller.js'
 import { checkCredentialOptions, checkOptions, type OptionNames } from './check-options.js'
@@ -83,7 +84,7 @@ export const signUp = async (caller: Caller, name: string, options: CreateOption
       const mayPass = DISTURBED.includes(last.code) || (isInDoubt && last.code === 'INSUFFICIENT_NODES')
       leftMs = Math.floor(untilMs - performance.now()) - PAUSE_MS
       if (leftMs > PAUSE_MS && (mayPass || worthAnotherAttempt(last.code, false))) {
-        await new Promise((resolve) => setTimeout(resolve, PAUSE_MS))
+        await delay(PAUSE_MS)
         continue
       }
       if (!isInDoubt) throw thrown

@@ -1,5 +1,5 @@
-import { Mutex } from '@dbcluster/base/portable'
 import { DbClusterError, fromErrorBody, isDbClusterError, isStatementRefusal } from '@dbcluster/protocol/client'
+import pLimit from 'p-limit'
 import { CALL_OPTIONS, type Caller, type CallOptions, callOptionsOf } from './caller.js'
 import { checkOptions, type OptionNames } from './check-options.js'
 import { refuseKey } from './idempotency-key.js'
@@ -38,7 +38,7 @@ export class Transaction {
   #isOver = false
   /** Undefined after a commit that ended with an error. */
   #isCommitted: boolean | undefined = false
-  readonly #requests = new Mutex()
+  readonly #requests = pLimit(1)
 
   /** @internal use `database.begin()` */
   constructor(caller: Caller, database: string, options: BeginOptions = {}) {
@@ -84,7 +84,7 @@ export class Transaction {
    */
   async wasCommitted(options: CallOptions = {}): Promise<boolean> {
     checkOptions('wasCommitted', options, CALL_OPTIONS)
-    await this.#requests.idle()
+    await this.#requests(() => undefined)
     const transaction = this.#name
     if (this.#isCommitted !== undefined || transaction === undefined) return this.#isCommitted === true
     const [named, given] = [{ database: this.#database, transaction }, callOptionsOf(options)]
@@ -106,7 +106,7 @@ export class Transaction {
 
   /** Undoes what the transaction did. It may have ended already. */
   async rollback(options?: CallOptions): Promise<void> {
-    await this.#requests.idle()
+    await this.#requests(() => undefined)
     if (!this.#isOver) await this.#send([], 'rollback', options)
   }
 
@@ -117,7 +117,7 @@ export class Transaction {
   ): Promise<readonly StatementOutcome<T>[]> {
     refuseKey(options, 'a transaction that stays open')
     checkOptions('an open transaction', options, STATEMENT_OPTIONS)
-    return this.#requests.run(() => this.#interact<T>(statements, end, callOptionsOf(options)))
+    return this.#requests(() => this.#interact<T>(statements, end, callOptionsOf(options)))
   }
 
   async #interact<T>(

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises'
-import { Mutex } from '@dbcluster/base'
 import { createChecker, DbClusterError, JoinRoleSchema, type Logger } from '@dbcluster/protocol'
 import { writeFileAtomic } from '@dbcluster/runtime'
 import { type Static, Type } from '@sinclair/typebox'
+import pLimit from 'p-limit'
 
 /** How long an invitation is valid. */
 export const VALID_MS = 15 * 60_000
@@ -29,7 +29,7 @@ const STORED = createChecker(Type.Array(InvitationSchema))
 export class Invitations {
   readonly #file: string
   readonly #nowMs: () => number
-  readonly #changes = new Mutex()
+  readonly #changes = pLimit(1)
   #stored: readonly Invitation[] = []
 
   constructor(file: string, nowMs: () => number) {
@@ -54,7 +54,7 @@ export class Invitations {
 
   /** @throws DbClusterError `CONFLICT` for a known hash, `OVERLOADED`, `STORE_WRITE_FAILED` */
   add({ role, hash, keys }: Pick<Invitation, 'role' | 'hash' | 'keys'>): Promise<Invitation> {
-    return this.#changes.run(async () => {
+    return this.#changes(async () => {
       const { all } = this
       if (all.some((known) => known.hash === hash)) throw new DbClusterError('CONFLICT', 'this invitation exists')
       const [oldest] = all
@@ -77,7 +77,7 @@ export class Invitations {
    * @throws DbClusterError `FORBIDDEN` for any other peer, `UNAUTHENTICATED` after the expiry, `STORE_WRITE_FAILED`
    */
   bind(hash: string, joiner: string): Promise<void> {
-    return this.#changes.run(async () => {
+    return this.#changes(async () => {
       const invitation = this.#stored.find((known) => known.hash === hash)
       if (invitation?.joiner !== undefined && invitation.joiner !== joiner)
         throw new DbClusterError('FORBIDDEN', `the token was used by another machine, ${invitation.joiner}`, {

@@ -1,6 +1,6 @@
-import { Mutex } from '@dbcluster/base/portable'
 import { createChecker, DbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import type { SqlPlanner } from '@dbcluster/sql'
+import pLimit, { type LimitFunction } from 'p-limit'
 import { AnswerBudget, type Hold } from './answer-budget.js'
 import { checkRequest, checkSize } from './check-request.js'
 import { type CursorEntry, cursorEntries } from './cursor.js'
@@ -34,7 +34,7 @@ export interface SocketSessionComponents {
 interface OpenStream {
   readonly stream: SqlStream
   /** Runs the requests of the stream in order. */
-  readonly queue: Mutex
+  readonly queue: LimitFunction
   /** The executor of the request that is running. A `hello` changes it for later requests. */
   readonly current: { executor: Executor }
 }
@@ -174,7 +174,7 @@ export class SocketSession {
       interact: (interaction) => current.executor.interact(interaction),
     }
     const stream = new SqlStream({ executor, planner: this.#components.planner })
-    this.#streams.set(id, { stream, current, queue: new Mutex() })
+    this.#streams.set(id, { stream, current, queue: pLimit(1) })
   }
 
   async #closeStream(id: number): Promise<undefined> {
@@ -219,7 +219,7 @@ export class SocketSession {
     if (open === undefined) throw new DbClusterError('INVALID_VALUE', `there is no stream ${id}`)
     const { stream } = open
     const executor = this.#executor
-    return open.queue.run(async () => {
+    return open.queue(async () => {
       open.current.executor = executor
       try {
         return { value: await work(stream), free: stream.takeCharges() }

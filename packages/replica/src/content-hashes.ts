@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import { mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { Mutex } from '@dbcluster/base'
 import type { ContentHash } from '@dbcluster/protocol'
+import pLimit from 'p-limit'
 import type { DatabaseComponents } from './components.js'
 import type { LocalDatabases } from './local-databases.js'
 
@@ -19,7 +19,7 @@ export class ContentHashes {
   readonly #components: Components
   readonly #databases: LocalDatabases
   /** Many databases may fall asleep at once. They are hashed one after the other. */
-  readonly #turns = new Mutex()
+  readonly #turns = pLimit(1)
   /** Ends the work on an awake replica. */
   readonly #awake = new Map<string, AbortController>()
 
@@ -30,7 +30,7 @@ export class ContentHashes {
 
   /** The hash of a sleeping replica; undefined if the database wakes first. */
   asleep(name: string): Promise<ContentHash | undefined> {
-    return this.#turns.run(() =>
+    return this.#turns(() =>
       this.#databases.get(name).whileAsleep('none', ({ file }, signal) => this.#hash(file.path, signal)),
     )
   }
@@ -51,7 +51,7 @@ export class ContentHashes {
       await mkdir(directory, { recursive: true, mode: 0o700 })
       // The copy takes no turn, because the next snapshot would pass the entry.
       const ahead = await replicas.integrity.copyAt(name, { at, to, foreignKeys, signal })
-      return ahead === undefined ? await this.#turns.run(() => this.#hash(to, signal)) : { ahead }
+      return ahead === undefined ? await this.#turns(() => this.#hash(to, signal)) : { ahead }
     } catch (error) {
       if (signal.aborted) return undefined
       throw error

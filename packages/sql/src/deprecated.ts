@@ -1,8 +1,8 @@
 import type { SqlArgs, SqlValue } from '@dbcluster/protocol'
+import { toHex } from '@exodus/bytes/hex.js'
 import { type BoundStatement, bindTyped } from './bind.js'
 import { restoreDefaults as withoutMarkers } from './determinism/marker.js'
 import { decodeExactRows, exactColumn } from './exact-values.js'
-import { toHex } from './hex.js'
 import type { StatementPlan } from './plan.js'
 import type { SqlPlanner } from './planner.js'
 import { planCreateTable as planTable } from './tables.js'
@@ -24,7 +24,7 @@ export const bind = (plan: StatementPlan, args: SqlArgs | undefined, encoding?: 
   if (encoding === undefined) return bound
   return {
     sql: bound.sql,
-    params: bound.params.map((value) => (value instanceof Uint8Array ? toHex(value).toLowerCase() : value)),
+    params: bound.params.map((value) => (value instanceof Uint8Array ? toHex(value) : value)),
   }
 }
 

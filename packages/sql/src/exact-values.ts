@@ -1,6 +1,6 @@
 import { isWhole, normalizeInteger, type RowsResult, type SqlValue } from '@dbcluster/protocol'
+import { fromHex } from '@exodus/bytes/hex.js'
 import { MAY_BE_RANDOM } from './determinism/volatile-names.js'
-import { fromHex } from './hex.js'
 import { unusedName } from './identifier.js'
 import type { StatementPlan } from './plan.js'
 import { applyEdits } from './syntax/edits.js'

@@ -1,6 +1,6 @@
 import { isWhole, type SqlArgument, type TypedArgs } from '@dbcluster/protocol'
+import { toHex } from '@exodus/bytes/hex.js'
 import { typedArguments } from './bind.js'
-import { toHex } from './hex.js'
 import { quoteString } from './identifier.js'
 import type { StatementPlan } from './plan.js'
 
@@ -22,9 +22,10 @@ export const withLiterals = (plan: StatementPlan, args: TypedArgs | undefined): 
 /** A value as SQL that gives exactly that value. */
 export const literalOf = (value: SqlArgument): string => {
   if (value === null) return 'NULL'
-  if (value instanceof Uint8Array) return `x'${toHex(value)}'`
+  if (value instanceof Uint8Array) return `x'${toHex(value).toUpperCase()}'`
   // SQLite's parser ends at this character. Unlike CAST, `||` brings no affinity along.
-  if (typeof value === 'string' && value.includes('\0')) return `(x'${toHex(new TextEncoder().encode(value))}'||'')`
+  if (typeof value === 'string' && value.includes('\0'))
+    return `(x'${toHex(new TextEncoder().encode(value)).toUpperCase()}'||'')`
   if (typeof value === 'string') return quoteString(value)
   if (typeof value === 'object') return `(${exactReal(value.$real)})`
   // Two minus signs would begin a comment.

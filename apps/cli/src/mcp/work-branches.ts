@@ -1,6 +1,7 @@
 import { createHmac, randomBytes } from 'node:crypto'
 import type { OperationOf } from '@dbcluster/client'
 import { DbClusterError, type SettingsResult, timeLimitMs, toDbClusterError } from '@dbcluster/protocol'
+import pLimit from 'p-limit'
 import { askTimeMs } from '../connection/network-time.js'
 import type { Call } from './call.js'
 
@@ -31,7 +32,8 @@ interface WorkBranchesInit {
  */
 export class WorkBranches {
   readonly #init: WorkBranchesInit
-  #turn: Promise<unknown> = Promise.resolve()
+  /** Branches are made one at a time, so that each counts for the limit of the next. */
+  readonly #inTurn = pLimit(1)
 
   constructor(init: WorkBranchesInit) {
     this.#init = init
@@ -57,13 +59,6 @@ export class WorkBranches {
   async restart(call: Call, database: string, moment: Moment): Promise<WorkBranch> {
     const original = (await this.find(call, database))?.original ?? database
     return this.#inTurn(() => this.#make(call, original, moment))
-  }
-
-  /** Branches are made one at a time, so that each counts for the limit of the next. */
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const result = this.#turn.then(work)
-    this.#turn = result.catch(() => undefined)
-    return result
   }
 
   async #make(call: Call, original: string, moment: Moment): Promise<WorkBranch> {

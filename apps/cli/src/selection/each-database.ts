@@ -1,4 +1,5 @@
 import { type DbClusterError, toDbClusterError } from '@dbcluster/protocol'
+import pLimit from 'p-limit'
 import { ProgressLine } from '../terminal/progress-line.js'
 
 /** The options of `eachDatabase`. */
@@ -16,16 +17,13 @@ export const eachDatabase = async <T extends { readonly error?: DbClusterError }
   work: (name: string) => Promise<T>,
 ): Promise<readonly T[]> => {
   const outcomes: T[] = []
-  let next = 0
   let failures = 0
-  const worker = async (): Promise<void> => {
-    while (next < names.length && failures < maxFailures) {
-      const at = next++
-      const outcome = await work(names[at] as string)
-      outcomes[at] = outcome
-      if (outcome.error !== undefined) failures++
-      onOutcome(outcome)
-    }
+  const visit = async (name: string, at: number): Promise<void> => {
+    if (failures >= maxFailures) return
+    const outcome = await work(name)
+    outcomes[at] = outcome
+    if (outcome.error !== undefined) failures++
+    onOutcome(outcome)
   }
   // The process may exit early, for example when its output pipe is closed. Report that as a failure, because work is left undone (invariant I15).
   const onExit = (): void => {
@@ -36,7 +34,7 @@ export const eachDatabase = async <T extends { readonly error?: DbClusterError }
   }
   process.once('exit', onExit)
   try {
-    await Promise.all(Array.from({ length: concurrency }, worker))
+    await pLimit(concurrency).map(names, visit)
     return outcomes
   } finally {
     process.off('exit', onExit)

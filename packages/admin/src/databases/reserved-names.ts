@@ -1,5 +1,4 @@
 import { readFile } from 'node:fs/promises'
-import { Mutex } from '@dbcluster/base'
 import type { Coordinator } from '@dbcluster/coordinator'
 import {
   DbClusterError,
@@ -10,6 +9,7 @@ import {
   toDbClusterError,
 } from '@dbcluster/protocol'
 import { writeJsonFile } from '@dbcluster/rqlite'
+import pLimit from 'p-limit'
 
 interface Components {
   readonly coordinator: Pick<Coordinator, 'record'>
@@ -23,7 +23,7 @@ interface Components {
  */
 export class ReservedNames {
   readonly #components: Components
-  readonly #writes = new Mutex()
+  readonly #writes = pLimit(1)
   readonly #requested = new Set<string>()
   #generations = new Map<string, number>()
   #isFileEmpty = true
@@ -68,7 +68,7 @@ export class ReservedNames {
     if (change.reserve === undefined && change.release === undefined)
       return { requested: this.#stillRequested(), released: [] }
     const { reserve = [], release = [] } = change
-    return this.#writes.run(async () => {
+    return this.#writes(async () => {
       const held = [...this.#generations].filter(([name]) => this.has(name))
       const ending = new Set(release === 'all' ? this.#generations.keys() : release)
       const released = [...ending].filter((name) => this.has(name))

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto'
-import { Mutex, monotonicMs } from '@dbcluster/base'
+import { monotonicMs } from '@dbcluster/base'
 import { DbClusterError, LIMITS, type Logger, type StoreRequests } from '@dbcluster/protocol'
+import pLimit from 'p-limit'
 import {
   type BackupStore,
   deleteAllIn,
@@ -35,7 +36,7 @@ export class KnownStore implements BackupStore {
   readonly place: string
   readonly #store: BackupStore
   readonly #init: KnownStoreInit
-  readonly #identifying = new Mutex()
+  readonly #identifying = pLimit(1)
   #id: string | undefined
   #trustedUntilMs = 0
   #status: StoreStatus | undefined
@@ -124,7 +125,7 @@ export class KnownStore implements BackupStore {
     })
     const isKnown = this.#id !== undefined && ids.includes(this.#id)
     if (isKnown && use !== 'poll') this.#found(ids, false)
-    else await this.#identifying.run(() => this.#identify(ids, use !== 'read', signal))
+    else await this.#identifying(() => this.#identify(ids, use !== 'read', signal))
   }
 
   /** A read marks no store, so a new network can restore from a read-only store. */

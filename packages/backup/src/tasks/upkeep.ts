@@ -1,4 +1,5 @@
 import { backoffMs } from '@dbcluster/base'
+import delay from 'delay'
 import type { BackupsComponents } from '../backups-components.js'
 import type { KnownStore } from '../store/known-store.js'
 
@@ -71,13 +72,4 @@ const keepPolling = async ({ store, recheck }: UpkeepComponents, signal: AbortSi
 
 /** Waits for `ms`, or until the signal aborts. @returns false if the signal has aborted */
 const pause = (ms: number, signal: AbortSignal): Promise<boolean> =>
-  new Promise((resolve) => {
-    const end = (): void => {
-      clearTimeout(timer)
-      signal.removeEventListener('abort', end)
-      resolve(!signal.aborted)
-    }
-    const timer = setTimeout(end, ms)
-    if (signal.aborted) end()
-    else signal.addEventListener('abort', end)
-  })
+  delay(ms, { signal, value: true }).catch(() => false)

@@ -1,4 +1,4 @@
-import { LruMap } from '@dbcluster/base/portable'
+import { LruMap } from 'toad-cache'
 import type { Server } from './server.js'
 
 /** Most databases with a hint. Beyond that, the least recently used hint is dropped. */

@@ -1,4 +1,4 @@
-import { LruMap } from '@dbcluster/base/portable'
+import { LruMap } from 'toad-cache'
 
 /** Most databases whose placement we keep. Beyond that, the least recently used placement is dropped. */
 export const PLACEMENTS_MAX = 4_096

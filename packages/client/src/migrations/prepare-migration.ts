@@ -1,4 +1,5 @@
 import { LIMITS } from '@dbcluster/protocol/client'
+import { bytesToHex } from '@noble/hashes/utils.js'
 import { decodeText } from './decode-text.js'
 import { fileError } from './file-error.js'
 import { refuseTemplates } from './refuse-templates.js'
@@ -117,5 +118,5 @@ const hashOf = (statements: readonly FileStatement[]): Promise<string> =>
 const sha256Of = async (content: string | Uint8Array): Promise<string> => {
   const bytes = typeof content === 'string' ? new TextEncoder().encode(content) : new Uint8Array(content)
   const digest = await crypto.subtle.digest('SHA-256', bytes)
-  return Array.from(new Uint8Array(digest), (byte) => byte.toString(16).padStart(2, '0')).join('')
+  return bytesToHex(new Uint8Array(digest))
 }

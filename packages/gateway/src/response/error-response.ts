@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises'
 import { DbClusterError, ERROR_CODES, type ErrorBody, errorTraits, toErrorBody } from '@dbcluster/protocol'
 import { RefusalThrottle } from '../guards/refusal-throttle.js'
 import type { HttpRequest, HttpResponse } from '../request/request.js'
@@ -27,13 +28,9 @@ export const createErrorResponder = () => {
       ? throttle.next(credential)
       : { delayMs: 0, closesConnection: false }
     if (delayMs > 0) {
-      await new Promise<void>((resolve) => {
-        const timer = setTimeout(resolve, delayMs)
-        onDisconnect(() => {
-          clearTimeout(timer)
-          resolve()
-        })
-      })
+      const waiting = new AbortController()
+      onDisconnect(() => waiting.abort())
+      await pause(delayMs, undefined, { signal: waiting.signal }).catch(() => undefined)
     }
     // A 413 keeps the connection open: closing it with unread data would reset it, and the client would lose the
     // response.

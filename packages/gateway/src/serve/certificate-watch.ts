@@ -1,5 +1,5 @@
-import { Mutex } from '@dbcluster/base'
 import type { Logger } from '@dbcluster/protocol'
+import pLimit from 'p-limit'
 import { type Certificate, type CertificatePaths, checkCertificate, readCertificate } from './certificate.js'
 
 /** Settings of {@link watchCertificate}. */
@@ -60,10 +60,10 @@ export const watchCertificate = async (
     )
   }
 
-  const checks = new Mutex()
+  const checks = pLimit(1)
   let isStopped = false
   const poll = async (): Promise<void> => {
-    await checks.run(() => check(false))
+    await checks(() => check(false))
     if (!isStopped) timer.refresh()
   }
   const timer = setTimeout(() => void poll(), init.intervalMs ?? INTERVAL_MS).unref()
@@ -71,7 +71,7 @@ export const watchCertificate = async (
     get current() {
       return current
     },
-    reload: () => checks.run(() => check(true)),
+    reload: () => checks(() => check(true)),
     stop: () => {
       isStopped = true
       clearTimeout(timer)

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import { Mutex, replaceDurably } from '@dbcluster/base'
+import { replaceDurably } from '@dbcluster/base'
 import type { Logger } from '@dbcluster/protocol'
+import pLimit from 'p-limit'
 import type { Stored } from './components.js'
 
 const checksumOf = (json: string): string => createHash('sha256').update(json).digest('hex')
@@ -13,7 +14,7 @@ const checksumOf = (json: string): string => createHash('sha256').update(json).d
 export class StateFile<T> implements Stored<T> {
   readonly #path: string
   readonly #logger: Logger
-  readonly #writing = new Mutex()
+  readonly #writing = pLimit(1)
   /** The value that the next write takes. Values that arrive during a write replace each other. */
   #next: T | undefined
   #hasFailed = false
@@ -37,7 +38,7 @@ export class StateFile<T> implements Stored<T> {
 
   write(value: T): Promise<void> {
     this.#next = value
-    return this.#writing.run(async () => {
+    return this.#writing(async () => {
       if (this.#next === undefined) return
       const json = JSON.stringify(this.#next)
       this.#next = undefined

@@ -1,3 +1,4 @@
+import { LruMap } from '@dbcluster/base/portable'
 import { MemoryDatastore } from 'datastore-core/memory'
 
 type Put = MemoryDatastore['put']
@@ -7,24 +8,16 @@ type Put = MemoryDatastore['put']
  * connected for hours, and an identity costs nothing.
  */
 export class BoundedDatastore extends MemoryDatastore {
-  /** By name, the longest unchanged first. */
-  readonly #keys = new Map<string, Parameters<Put>[0]>()
-  readonly #max: number
+  readonly #keys: LruMap<Parameters<Put>[0]>
 
   /** `max` is how many entries are kept. */
   constructor(max: number) {
     super()
-    this.#max = max
+    this.#keys = new LruMap(max, { onEvict: (key) => void this.delete(key) })
   }
 
   override put(...[key, value, options]: Parameters<Put>): ReturnType<Put> {
-    this.#keys.delete(key.toString())
     this.#keys.set(key.toString(), key)
-    const [oldest] = this.#keys
-    if (this.#keys.size > this.#max && oldest !== undefined) {
-      this.#keys.delete(oldest[0])
-      void this.delete(oldest[1])
-    }
     return super.put(key, value, options)
   }
 }

@@ -1,6 +1,6 @@
 import { type AdminComponents, notFound } from '@dbcluster/admin'
 import { authorize } from '@dbcluster/auth'
-import { Deadline, holderOf, LruMap, Shares } from '@dbcluster/base'
+import { Deadline, holderOf, KeyedLimit, LruMap, Shares } from '@dbcluster/base'
 import {
   type CancelSignal,
   createChecker,
@@ -27,7 +27,6 @@ import { isAsleepRefusal } from '../routing/peek.js'
 import { deletedMeanwhile } from '../routing/retry-policy.js'
 import { DataVersions } from './data-versions.js'
 import { type LiveQuery, liveQueryOf, type Peek } from './live-query.js'
-import { RunSlots } from './run-slots.js'
 import type { LastRun, Waiter } from './shared-query.js'
 import { WatchedDatabase } from './watched-database.js'
 
@@ -57,7 +56,7 @@ export class LiveQueries {
   readonly #watched = new Map<string, WatchedDatabase>()
   readonly #streams = new Shares(LIMITS.streamsPerNode)
   readonly #lastRuns = new LruMap<LastRun>(4 * LIMITS.streamsPerNode)
-  readonly #slots = { database: new RunSlots(RUNS_MAX.database), app: new RunSlots(RUNS_MAX.app) }
+  readonly #slots = { database: new KeyedLimit(RUNS_MAX.database), app: new KeyedLimit(RUNS_MAX.app) }
   readonly #versionChecker = createChecker(DataVersionRequestSchema)
   /** The deadlines of other nodes' requests that wait here for a new version. */
   readonly #peerWaits = new Set<Deadline>()

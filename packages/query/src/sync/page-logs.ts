@@ -1,7 +1,7 @@
 import { mkdir, readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { AdminComponents } from '@dbcluster/admin'
-import { KeyedMutex } from '@dbcluster/base'
+import { KeyedLimit } from '@dbcluster/base'
 import { type ReplicaStatus, splitInternalName } from '@dbcluster/protocol'
 import { holdersOf, lineageKeyOf } from '@dbcluster/replica'
 import { notSource } from './errors.js'
@@ -45,7 +45,7 @@ interface Entry {
 export class PageLogs {
   readonly #components: Components
   readonly #entries = new Map<string, Entry>()
-  readonly #mutex = new KeyedMutex()
+  readonly #mutex = new KeyedLimit(1)
   readonly #parent: string
   #sweeper: NodeJS.Timeout | undefined
   #isClosed = false

@@ -1,4 +1,5 @@
-import { backoffMs, Mutex } from '@dbcluster/base/portable'
+import { backoffMs } from '@dbcluster/base/portable'
+import pLimit from 'p-limit'
 import type { Held } from './core/holder.js'
 import { areSameVoters, type Basis, type Terms, writerOf } from './core/types.js'
 import { noLease, type StandingLeases } from './standing-leases.js'
@@ -45,7 +46,7 @@ export class DatabaseLease {
   readonly #leases: StandingLeases
   readonly #name: string
   /** Serializes the attempts to acquire a lease, because a node can hold only one lease per database. */
-  readonly #mutex = new Mutex()
+  readonly #mutex = pLimit(1)
   #mutexUsers = 0
   #claim: Promise<void> | undefined
   /** The id and role of the last verified lease. To verify a lease, the node checks that its file has every acknowledged write. */
@@ -218,7 +219,7 @@ export class DatabaseLease {
 
   #exclusively<T>(work: () => Promise<T>): Promise<T> {
     this.#mutexUsers += 1
-    return this.#mutex.run(work).finally(() => {
+    return this.#mutex(work).finally(() => {
       this.#mutexUsers -= 1
     })
   }

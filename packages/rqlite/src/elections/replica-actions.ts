@@ -1,5 +1,6 @@
 import { backoffMs } from '@dbcluster/base'
 import type { Logger } from '@dbcluster/protocol'
+import delay from 'delay'
 import { Leading } from './leading.js'
 import type { Action, Other } from './situation.js'
 import type { WatchedComponents } from './watched-parts.js'
@@ -134,7 +135,7 @@ export class ReplicaActions {
       const beganAtMs = this.#node.nowMs()
       await init.port.stand(fromTerm)
       // The votes need a connection too, so they take about as long. Earlier polls would only slow a busy machine further.
-      await pause(Math.min(this.#node.nowMs() - beganAtMs, WAIT_STEPS.maxMs))
+      await delay(Math.min(this.#node.nowMs() - beganAtMs, WAIT_STEPS.maxMs))
       await this.#until(() => this.#poll().then((view) => view.term > term && view.leaderId !== undefined))
     } finally {
       replica.isCandidate = false
@@ -179,14 +180,12 @@ export class ReplicaActions {
   async #until(holds: () => boolean | Promise<boolean>, limitMs = this.#node.times.silenceMs): Promise<boolean> {
     const untilMs = this.#node.nowMs() + limitMs
     for (let step = 0; this.#node.nowMs() < untilMs; step += 1) {
-      await pause(backoffMs(step, WAIT_STEPS))
+      await delay(backoffMs(step, WAIT_STEPS))
       if (await holds()) return true
     }
     return false
   }
 }
-
-const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 
 /** Whether a replica runs, but has not found its leader yet. */
 const isAway = ({ report }: Other): boolean => report.role !== 'down' && !report.mayLead

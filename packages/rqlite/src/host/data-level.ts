@@ -1,5 +1,5 @@
-import { Mutex } from '@dbcluster/base'
 import type { Logger } from '@dbcluster/protocol'
+import pLimit from 'p-limit'
 import { readDataLevel, writeDataLevel } from '../process/marked-files.js'
 
 /**
@@ -10,11 +10,9 @@ import { readDataLevel, writeDataLevel } from '../process/marked-files.js'
 export const openDataLevel = (dataDir: string, logger: Logger): ((level: number) => Promise<void>) => {
   readDataLevel(dataDir)
   // Two writes at once would share one temporary file.
-  const writes = new Mutex()
+  const writes = pLimit(1)
   return (level) =>
-    writes
-      .run(() => writeDataLevel(dataDir, level))
-      .catch((error: unknown) => {
-        logger.warn('Could not write the level into the data directory', { level, error: String(error) })
-      })
+    writes(() => writeDataLevel(dataDir, level)).catch((error: unknown) => {
+      logger.warn('Could not write the level into the data directory', { level, error: String(error) })
+    })
 }

@@ -1,25 +1,26 @@
-import { KeyedMutex } from '@dbcluster/base'
+import { KeyedLimit } from '@dbcluster/base'
 
 /** Runs the tasks of each replica one at a time. A new task can ask the tasks ahead of it to stop. */
 export class TaskQueues {
-  readonly #mutex = new KeyedMutex()
-  /** Maps each running or waiting task to the name of its replica. */
-  readonly #tasks = new Map<AbortController, string>()
+  readonly #mutex = new KeyedLimit(1)
+  /** Maps each running or waiting task to the name of its replica, and to its result. */
+  readonly #tasks = new Map<AbortController, { readonly name: string; readonly result: Promise<unknown> }>()
 
   /**
    * Asks the earlier tasks of the replica `name` to stop, waits for them to end, and then runs `work`.
    * @param work receives a signal, which aborts if `take` is called again for the same replica
    */
   take<T>(name: string, work: (superseded: AbortSignal) => Promise<T>): Promise<T> {
-    for (const [task, replica] of [...this.#tasks]) if (replica === name) task.abort()
+    for (const [task, earlier] of [...this.#tasks]) if (earlier.name === name) task.abort()
     return this.queue(name, work)
   }
 
   /** Like {@link take}, but does not abort the signals of earlier tasks. */
   queue<T>(name: string, work: (superseded: AbortSignal) => Promise<T>): Promise<T> {
     const task = new AbortController()
-    this.#tasks.set(task, name)
-    return this.#mutex.run(name, () => work(task.signal)).finally(() => this.#tasks.delete(task))
+    const result = this.#mutex.run(name, () => work(task.signal)).finally(() => this.#tasks.delete(task))
+    this.#tasks.set(task, { name, result })
+    return result
   }
 
   /** Aborts the signals of all tasks. */
@@ -28,7 +29,7 @@ export class TaskQueues {
   }
 
   /** Resolves when no task is running or waiting. */
-  ended(): Promise<void> {
-    return this.#mutex.idle()
+  async ended(): Promise<void> {
+    while (this.#tasks.size > 0) await Promise.allSettled([...this.#tasks.values()].map(({ result }) => result))
   }
 }

@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises'
 import { isDbClusterError } from '@dbcluster/protocol'
 import type { RqliteClient } from '../client/rqlite-client.js'
 import { lookAgainMs } from './look-again.js'
@@ -81,13 +82,4 @@ const waitUntil = async (signal: AbortSignal, holds: () => Promise<boolean>): Pr
 }
 
 const pause = (ms: number, signal: AbortSignal): Promise<void> =>
-  new Promise((resolve) => {
-    if (signal.aborted) return resolve()
-    const end = (): void => {
-      clearTimeout(timer)
-      signal.removeEventListener('abort', end)
-      resolve()
-    }
-    const timer = setTimeout(end, ms)
-    signal.addEventListener('abort', end, { once: true })
-  })
+  setTimeout(ms, undefined, { signal }).catch(() => undefined)

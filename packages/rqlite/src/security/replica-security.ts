@@ -1,3 +1,4 @@
+import { LruMap } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
 import { createRaftAuthority, type RaftCertificates, type RaftHistory, raftServerName } from './raft-authority.js'
 import { credentialFrom, type ReplicaCredential } from './replica-credential.js'
@@ -38,16 +39,14 @@ export const createReplicaSecurity = (secrets: ReplicaSecrets): ReplicaSecurity 
     return [current, ...accepted]
   }
   const authority = createRaftAuthority(derive('dbcluster/rqlite-raft-ca/1'))
-  const issued = new Map<string, { readonly raft: RaftCertificates; readonly atMs: number }>()
+  const issued = new LruMap<{ readonly raft: RaftCertificates; readonly atMs: number }>(REUSED_MAX)
   const certificates: ReplicaSecurity['certificates'] = (history, nowMs, lifetimeMs) => {
     const name = raftServerName(history)
     const id = `${name} ${lifetimeMs}`
     const last = issued.get(id)
     if (last !== undefined && Math.abs(nowMs - last.atMs) < REUSED_SHARE * lifetimeMs) return last.raft
     const raft = authority.issue(name, nowMs, lifetimeMs)
-    issued.delete(id)
     issued.set(id, { raft, atMs: nowMs })
-    for (const oldest of issued.keys()) if (issued.size > REUSED_MAX) issued.delete(oldest)
     return raft
   }
   return {

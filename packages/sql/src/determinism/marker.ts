@@ -1,3 +1,4 @@
+import { fromHex } from '@exodus/bytes/hex.js'
 import { asciiLower, nameOf, quoteString } from '../identifier.js'
 import { significantTokens } from '../lexer.js'
 import { applyEdits } from '../syntax/edits.js'
@@ -58,9 +59,9 @@ export const otherTriggersIn = (message: string): readonly SchemaRow[] | undefin
   })
 }
 
-/** The text that SQLite's `hex()` gave these digits for. */
+/** The text that SQLite's `hex()` gave these digits for. They come from an error message, which may be cut. */
 export const textOf = (hex: string): string =>
-  new TextDecoder().decode(Uint8Array.from(hex.match(/../g) ?? [], (byte) => Number.parseInt(byte, 16)))
+  new TextDecoder().decode(fromHex(/^(?:[\dA-F]{2})*/.exec(hex)?.[0] ?? ''))
 
 /** A stored default up to its original, as `dflt_value` shows it. */
 export const DEFAULT_HEAD = `json_extract('{}','${PATHS.default}`

@@ -1,4 +1,4 @@
-import { toHex } from '../hex.js'
+import { toHex } from '@exodus/bytes/hex.js'
 import { asciiLower } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
 import type { KnownSchema } from './known-schema.js'
@@ -45,7 +45,9 @@ export interface PoolNeed {
 
 /** The statements that replace the content of the pool. They change what `changes()` returns. */
 export const fillPool = (random: Uint8Array, { bytes }: PoolNeed): readonly string[] => {
-  const values = toHex(random).match(new RegExp(`.{${2 * bytes}}`, 'g'))
+  const values = toHex(random)
+    .toUpperCase()
+    .match(new RegExp(`.{${2 * bytes}}`, 'g'))
   return [
     `DELETE FROM ${POOL_TABLE}`,
     `INSERT INTO ${POOL_TABLE} SELECT key,value FROM temp.json_each('${JSON.stringify(values)}')`,

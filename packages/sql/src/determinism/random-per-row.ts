@@ -1,7 +1,7 @@
 import { asUuid7 } from '@dbcluster/base/portable'
 import type { SqlArgs, SqlValue } from '@dbcluster/protocol'
+import { toHex } from '@exodus/bytes/hex.js'
 import { argumentValues } from '../bind.js'
-import { toHex } from '../hex.js'
 import { numberParameters, withNumberedParameters } from '../parameters.js'
 import type { StatementPlan } from '../plan.js'
 import { applyEdits, type Edit } from '../syntax/edits.js'
@@ -69,7 +69,7 @@ export const withRandomRows = (
     )
     blobs.push(blob)
     const placeholder = isNamed ? `:_dbcluster_${blobs.length}` : `?${plan.parameters.count + blobs.length}`
-    return editOf(scopes.tree, site, pieceOf(site, asLiterals ? `X'${toHex(blob)}'` : placeholder, rows))
+    return editOf(scopes.tree, site, pieceOf(site, asLiterals ? `X'${toHex(blob).toUpperCase()}'` : placeholder, rows))
   })
   const needed = sites.flatMap(({ numberings }) =>
     numberings.flatMap(({ id, edits }) => edits?.(rows.get(id) ?? 1) ?? []),

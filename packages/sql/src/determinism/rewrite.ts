@@ -1,3 +1,4 @@
+import { fromHex } from '@exodus/bytes/hex.js'
 import { asciiLower, quoteIdentifier } from '../identifier.js'
 import { refusal } from '../refusals.js'
 import { applyEdits, type Edit, insertion } from '../syntax/edits.js'
@@ -206,7 +207,5 @@ const countsOrphans = (tree: Tree, { from }: Node): boolean => {
   return tree.text(rest) === ')' && COUNT_OF_ORPHANS.every((text, at) => asciiLower(tree.text(start + at)) === text)
 }
 
-const bytesOf = (blob: string): Uint8Array =>
-  Uint8Array.from({ length: Math.min(16, (blob.length - 3) >> 1) }, (_, at) =>
-    Number.parseInt(blob.slice(2 + 2 * at, 4 + 2 * at), 16),
-  )
+/** The first 16 bytes of a literal. */
+const bytesOf = (blob: string): Uint8Array => fromHex(blob.slice(2, -1).slice(0, 32))

@@ -1,7 +1,7 @@
 import { asUuid7 } from '@dbcluster/base/portable'
 import type { SqlValue } from '@dbcluster/protocol'
+import { toHex } from '@exodus/bytes/hex.js'
 import { argumentValues, type BoundPlan } from '../bind.js'
-import { toHex } from '../hex.js'
 import type { PlanLimits } from '../plan.js'
 import type { Source } from '../syntax/source.js'
 import type { KnownSchema } from './known-schema.js'
@@ -133,14 +133,14 @@ export const randomInteger = (bytes: Uint8Array): string => {
 
 /** As libSQL's `uuid()`: version 4, in lower case. */
 export const randomUuid = (bytes: Uint8Array): string => {
-  const hex = toHex(bytes.subarray(0, 16)).toLowerCase()
+  const hex = toHex(bytes.subarray(0, 16))
   const variant = (8 + ((bytes[8] ?? 0) >> 6)).toString(16)
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-${variant}${hex.slice(17, 20)}-${hex.slice(20)}`
 }
 
 const literalOf = (value: string | bigint | Uint8Array): string => {
   if (typeof value === 'bigint') return value < 0n ? `(${value})` : String(value)
-  return typeof value === 'string' ? `'${value}'` : `X'${toHex(value)}'`
+  return typeof value === 'string' ? `'${value}'` : `X'${toHex(value).toUpperCase()}'`
 }
 
 const lazily = <T>(make: () => T): (() => T) => {

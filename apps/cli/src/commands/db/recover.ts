@@ -1,5 +1,6 @@
 import { DbClusterError, type RecoveryResult, splitInternalName, toDbClusterError } from '@dbcluster/protocol'
 import type { Command } from 'commander'
+import pLimit from 'p-limit'
 import type { Environment } from '../../connection/choose-data-dir.js'
 import { askForLabels, type LabelOf } from '../../connection/find-node.js'
 import { fetchPages } from '../../connection/list-pages.js'
@@ -65,24 +66,20 @@ export const recoverAll = async (line: OperatorLine, isSure: boolean): Promise<v
     throw new DbClusterError('CANCELLED', 'nothing was done')
   const labelOf = await askForLabels(line)
   let failures = 0
-  const queue = names.values()
-  const work = async (): Promise<void> => {
-    for (const name of queue) {
-      const { app, database } = splitInternalName(name)
-      try {
-        const { chosen } = await line.ask({ op: 'recover', database, confirm: database }, app)
-        if (chosen === null) throw nothingLeft(name)
-        process.stdout.write(`${name}: recovered from the replica of ${labelOf(chosen)}\n`)
-      } catch (thrown) {
-        const { code, message } = toDbClusterError(thrown)
-        // `CONFLICT` means that the replicas have elected a leader meanwhile.
-        if (code === 'CONFLICT') process.stdout.write(`${name}: has a leader again, and needs no recovery\n`)
-        else process.stderr.write(`${name}: ${message}\n`)
-        if (code !== 'CONFLICT') failures += 1
-      }
+  await pLimit(AT_ONCE).map(names, async (name) => {
+    const { app, database } = splitInternalName(name)
+    try {
+      const { chosen } = await line.ask({ op: 'recover', database, confirm: database }, app)
+      if (chosen === null) throw nothingLeft(name)
+      process.stdout.write(`${name}: recovered from the replica of ${labelOf(chosen)}\n`)
+    } catch (thrown) {
+      const { code, message } = toDbClusterError(thrown)
+      // `CONFLICT` means that the replicas have elected a leader meanwhile.
+      if (code === 'CONFLICT') process.stdout.write(`${name}: has a leader again, and needs no recovery\n`)
+      else process.stderr.write(`${name}: ${message}\n`)
+      if (code !== 'CONFLICT') failures += 1
     }
-  }
-  await Promise.all(Array.from({ length: AT_ONCE }, work))
+  })
   if (failures > 0)
     throw new DbClusterError('DATABASE_UNAVAILABLE', `${failures} databases were not recovered`, {
       hint: 'run the command again to retry them',

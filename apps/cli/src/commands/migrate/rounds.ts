@@ -1,5 +1,6 @@
 import type { Client, JobInfo } from '@dbcluster/client'
 import { LIMITS, type ListFilters, toDbClusterError } from '@dbcluster/protocol'
+import delay from 'delay'
 import { namesOf } from '../../selection/targets.js'
 import { listed } from '../../terminal/listed.js'
 import { formatCount } from '../../terminal/units.js'
@@ -59,7 +60,7 @@ export const migrateInRounds = async (names: readonly string[], rounds: Rounds):
       let copies = await waitForCopies(rounds, sources)
       if (!copies.isComplete && copies.running.length === 0 && templates.length > 0) {
         note('Waiting some seconds for sign-ups, because a node does not list its jobs')
-        await pause(Math.max(0, unseenUntilMs - performance.now()))
+        await delay(Math.max(0, unseenUntilMs - performance.now()))
         copies = await waitForCopies(rounds, sources)
         if (!copies.isComplete) unseen = UNSEEN
       }
@@ -143,11 +144,9 @@ const waitForCopies = async (
     awaited = awaited?.filter((job) => copies.some((one) => isSameJob(one, job))) ?? copies
     if (awaited.length === 0 || performance.now() > untilMs)
       return { running: awaited.map(({ database }) => database), isComplete: list?.unreachable.length === 0 }
-    await pause(POLL_MS)
+    await delay(POLL_MS)
   }
 }
 
 /** Only an admin gets the ids of jobs. */
 const isSameJob = (a: JobInfo, b: JobInfo): boolean => a.database === b.database && a.startedAt === b.startedAt
-
-const pause = (delayMs: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, delayMs))

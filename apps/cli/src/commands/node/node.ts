@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises'
 import { nodeLabel } from '@dbcluster/protocol'
 import type { Command } from 'commander'
 import type { Environment } from '../../connection/choose-data-dir.js'
@@ -56,7 +57,7 @@ export const addNodeCommand = (program: Command, environment: Environment): void
           if (!on) return
           const progress = new DrainProgress(peerId, { databases, nowMs: performance.now() })
           while (options.wait && !progress.isEmpty) {
-            await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS))
+            await pause(LOOK_EVERY_MS)
             const { nodes, repairs } = await line.ask({ op: 'networkStatus' })
             for (const text of progress.look(nodes, performance.now(), repairs)) process.stdout.write(`${text}\n`)
           }
@@ -90,7 +91,7 @@ const emptied = async (line: OperatorLine, peerId: string): Promise<string> => {
       process.stdout.write(
         'It deletes its quarantine when those databases have all replicas: dbcluster db list --unhealthy\n',
       )
-    await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS))
+    await pause(LOOK_EVERY_MS)
   }
 }
 

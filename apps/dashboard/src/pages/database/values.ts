@@ -1,11 +1,9 @@
 import type { SqlValue } from '@dbcluster/client'
+import { fromHex, toHex } from '@exodus/bytes/hex.js'
 
 /** A cell shows this many characters of a text, and fewer bytes of a blob. */
 export const SHOWN_CHARS = 200
 const SHOWN_BYTES = 16
-
-export const toHex = (bytes: Uint8Array): string =>
-  Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')
 
 /** The start of a value, on one line. */
 export const toShown = (value: SqlValue): string => {
@@ -73,5 +71,5 @@ export const fromTyped = ({ kind, text }: Typed, column: string): Bound => {
   if (kind !== 'blob') return { sql: '?', value: kind === 'text' ? text : null }
   const hex = text.replaceAll(/\s/g, '')
   if (hex.length % 2 === 1 || /[^0-9a-f]/i.test(hex)) refuse('two hexadecimal digits for each byte')
-  return { sql: '?', value: Uint8Array.from(hex.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16)) }
+  return { sql: '?', value: fromHex(hex) }
 }

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { Mutex } from '@dbcluster/base/portable'
+import pLimit from 'p-limit'
 import { formatStamp } from '../../catalog/stamp.js'
 import type { Segment } from '../segment.js'
 import { packContentOf } from './pack.js'
@@ -42,7 +42,7 @@ export class Packer {
   hasFullSeries = false
   readonly #components: PackerComponents
   readonly #writer = randomBytes(4).toString('hex')
-  readonly #uploads = new Mutex()
+  readonly #uploads = pLimit(1)
   /** Each tail has at most one segment here. */
   readonly #waiting: Waiting[] = []
   #expected = 0
@@ -85,7 +85,7 @@ export class Packer {
 
   /** Ends the series. The next pack begins a new one. */
   close(): Promise<void> {
-    return this.#uploads.run(() => {
+    return this.#uploads(() => {
       this.#series = undefined
       this.hasFullSeries = false
     })
@@ -106,7 +106,7 @@ export class Packer {
     clearTimeout(this.#timer)
     this.#timer = undefined
     // The queue is read only when the upload before has ended, so a slow store gets fewer packs.
-    void this.#uploads.run(async () => {
+    void this.#uploads(async () => {
       for (const batch of batchesOf(this.#waiting.splice(0))) {
         try {
           const storedBytes = await this.#upload(batch.map(({ segment }) => segment))

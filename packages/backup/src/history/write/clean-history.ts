@@ -9,8 +9,8 @@ import type { HistoryStore } from '../history-store.js'
 import type { Merger } from '../packs/merger.js'
 import type { SegmentName, Timeline } from '../segment-name.js'
 import { deleteSegments, enforcePurge } from './enforce-purge.js'
-import { Slots } from './slots.js'
 import { imagesOf } from './stored-end.js'
+import { TaskLimit } from './task-limit.js'
 
 const DATABASES_AT_ONCE = 8
 
@@ -69,7 +69,7 @@ export const cleanHistory = async (cleaning: HistoryCleaning): Promise<void> => 
     // A timeline without backups expires by its own age.
     if (hasBackups) cleaned.set(database, ages)
   }
-  const slots = new Slots(DATABASES_AT_ONCE)
+  const slots = new TaskLimit(DATABASES_AT_ONCE)
   const databases = new Set([...(await segments.databases(catalog.network, signal)), ...purgesOf.keys()])
   for (const database of cleaned.keys()) if (!databases.has(database)) cleaned.delete(database)
   const due = [...databases].filter((name) => !cleaning.skipped.has(name))

@@ -8,7 +8,7 @@ import type { Copy } from '../../catalog/copy.js'
 import { Attempts } from '../../schedule/attempts.js'
 import { runAhead } from '../../store/fetch-ahead.js'
 import { SEED_INDEX } from '../segment-name.js'
-import { Slots } from './slots.js'
+import { TaskLimit } from './task-limit.js'
 import { type FirstImage, type WaitingImage, WaitingImages } from './waiting-images.js'
 
 /** A large file is bound by its compression, and a small file by the time of each request. */
@@ -51,8 +51,8 @@ export interface FirstImagesComponents
  */
 export class FirstImages {
   readonly #components: FirstImagesComponents
-  readonly #large = new Slots(STORED_AT_ONCE.large)
-  readonly #small = new Slots(STORED_AT_ONCE.small)
+  readonly #large = new TaskLimit(STORED_AT_ONCE.large)
+  readonly #small = new TaskLimit(STORED_AT_ONCE.small)
   readonly #storing = new Map<Promise<void>, string>()
   readonly #waiting: WaitingImages
   readonly #attempts = new Attempts(RETRY)

@@ -1,10 +1,10 @@
-import { KeyedMutex } from '@dbcluster/base/portable'
+import { KeyedLimit } from '@dbcluster/base/portable'
 import { DbClusterError, type StoredImage } from '@dbcluster/protocol'
 import type { Backup } from '../../catalog/listing.js'
 import type { WriterContext } from './context.js'
 import { type ImageRules, isImageDue } from './image-plan.js'
-import { Slots } from './slots.js'
 import { type Surveyed, survey } from './survey.js'
+import { TaskLimit } from './task-limit.js'
 
 const SURVEYS_AT_ONCE = 4
 /** Each copy needs room on the disk. Those without which no restore works do not wait for the daily ones. */
@@ -22,10 +22,10 @@ export interface ImagesComponents extends WriterContext, Omit<ImageRules, 'sourc
 /** Makes the images that are due. It decides by what the store has, because other nodes make images too. */
 export class Images {
   readonly #components: ImagesComponents
-  readonly #reviews = new KeyedMutex()
-  readonly #surveys = new Slots(SURVEYS_AT_ONCE)
-  readonly #urgent = new Slots(URGENT_AT_ONCE)
-  readonly #routine = new Slots(ROUTINE_AT_ONCE)
+  readonly #reviews = new KeyedLimit(1)
+  readonly #surveys = new TaskLimit(SURVEYS_AT_ONCE)
+  readonly #urgent = new TaskLimit(URGENT_AT_ONCE)
+  readonly #routine = new TaskLimit(ROUTINE_AT_ONCE)
 
   constructor(components: ImagesComponents) {
     this.#components = components

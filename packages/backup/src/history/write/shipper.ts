@@ -1,6 +1,6 @@
 import type { Segment } from '../segment.js'
 import type { WriterContext } from './context.js'
-import { Slots } from './slots.js'
+import { TaskLimit } from './task-limit.js'
 
 /** So many logs are read at the same time. */
 const READS_AT_ONCE = 16
@@ -13,7 +13,7 @@ export type PutSegment = (segment: Segment) => Promise<void>
 /** Bounds the memory and the calls to the store of all tails, and brings their segments together in packs. */
 export class Shipper {
   readonly #context: WriterContext
-  readonly #slots = new Slots(READS_AT_ONCE)
+  readonly #slots = new TaskLimit(READS_AT_ONCE)
 
   constructor(context: WriterContext) {
     this.#context = context

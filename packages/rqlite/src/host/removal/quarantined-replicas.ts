@@ -1,6 +1,6 @@
 import { readdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { Mutex } from '@dbcluster/base'
+import pLimit from 'p-limit'
 import { replicaFiles } from '../../internals/replica-files.js'
 import { readMember } from '../../process/raft-state.js'
 import { launchedMember } from '../start/launch-mark.js'
@@ -22,7 +22,7 @@ export interface Remnant {
 export class Remains {
   readonly #dataDir: string
   /** Keeps `list` from seeing a half-deleted directory, which would look like an unknown replica. */
-  readonly #mutex = new Mutex()
+  readonly #mutex = pLimit(1)
 
   constructor(dataDir: string) {
     this.#dataDir = dataDir
@@ -37,7 +37,7 @@ export class Remains {
 
   /** The replicas in quarantine. */
   list(): Promise<readonly Remnant[]> {
-    return this.#mutex.run(async () => {
+    return this.#mutex(async () => {
       const remnants: Remnant[] = []
       for (const { name, directory } of await quarantined(this.#dataDir))
         remnants.push(await remnantIn(directory, name))
@@ -50,7 +50,7 @@ export class Remains {
     let count = 0
     for (const { name, directory } of await quarantined(this.#dataDir)) {
       if (!mayBeErased(name) || !isErased(await remnantIn(directory, name))) continue
-      await this.#mutex.run(() => removeReplica(directory))
+      await this.#mutex(() => removeReplica(directory))
       count += 1
     }
     return count

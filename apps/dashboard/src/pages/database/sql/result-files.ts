@@ -1,6 +1,6 @@
 import type { SqlValue } from '@dbcluster/client'
 import { needsApostrophe, writeJson } from '@dbcluster/protocol/client'
-import { toHex } from '../values.js'
+import { toHex } from '@exodus/bytes/hex.js'
 
 type Rows = readonly (readonly SqlValue[])[]
 

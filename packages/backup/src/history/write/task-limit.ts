@@ -1,11 +1,11 @@
-import PQueue from 'p-queue'
+import pLimit, { type LimitFunction } from 'p-limit'
 
 /** Runs a limited number of tasks at the same time. The others wait in the order of their calls. */
-export class Slots {
-  readonly #queue: PQueue
+export class TaskLimit {
+  readonly #limit: LimitFunction
 
   constructor(count: number) {
-    this.#queue = new PQueue({ concurrency: count })
+    this.#limit = pLimit(count)
   }
 
   /**
@@ -14,17 +14,14 @@ export class Slots {
    */
   async run<T>(task: (release: () => void) => Promise<T>, signal: AbortSignal): Promise<T> {
     signal.throwIfAborted()
-    const release = await this.#acquire()
+    const release = await new Promise<() => void>(
+      (admit) => void this.#limit(() => new Promise<void>((end) => admit(end))),
+    )
     try {
       signal.throwIfAborted()
       return await task(release)
     } finally {
       release()
     }
-  }
-
-  /** The queue gets no signal: it would add a listener for each of thousands of waiting tasks. */
-  #acquire(): Promise<() => void> {
-    return new Promise((admit) => void this.#queue.add(() => new Promise<void>((release) => admit(release))))
   }
 }

@@ -1,11 +1,11 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, test } from '@jest/globals'
-import { Slots } from '../src/history/write/slots.js'
+import { TaskLimit } from '../src/history/write/task-limit.js'
 
 const { signal } = new AbortController()
 
 test('a task that releases its slot early lets exactly one other task start', async () => {
-  const slots = new Slots(1)
+  const slots = new TaskLimit(1)
   const started: string[] = []
   const hold = (name: string) => slots.run(() => new Promise(() => started.push(name)), signal)
   const first = slots.run(async (release) => {
@@ -20,7 +20,7 @@ test('a task that releases its slot early lets exactly one other task start', as
 })
 
 test('an abort skips a waiting task, and leaves a running task its slot', async () => {
-  const [slots, stop] = [new Slots(1), new AbortController()]
+  const [slots, stop] = [new TaskLimit(1), new AbortController()]
   const events: string[] = []
   const running = async (): Promise<void> => {
     stop.abort(new Error('stopped'))
