@@ -23,18 +23,24 @@ export { emptyDatabase } from './sqlite/empty-database.js'
 export {
   DATABASE_HEADER,
   DATABASE_MAGIC,
-  FRAME_HEADER,
-  frameOffset,
-  isCommitFrame,
   isDatabaseHeader,
   isUtf8Database,
   JOURNAL_MODE,
   journalModeBytes,
   pageBytesOf,
-  saltsOfFrame,
-  saltsOfWal,
-  WAL_HEADER,
 } from './sqlite/file-format.js'
-export { addFrames, readWalIndex, type WalIndex } from './sqlite/wal-index.js'
+export { hasDamagedFrame } from './sqlite/wal/damage.js'
+export {
+  countFrames,
+  readFrame,
+  readFramePage,
+  readWal,
+  type Wal,
+  type WalFrame,
+  walBytes,
+  withWal,
+  writeFrame,
+} from './sqlite/wal/frames.js'
+export { addFrames, readWalIndex, type WalIndex } from './sqlite/wal/shared-index.js'
 export { type SuggestOptions, suggest } from './suggest.js'
 export { replaceDurably, syncLocalPath, syncPath } from './sync-files.js'

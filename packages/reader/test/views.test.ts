@@ -65,6 +65,7 @@ test.each([
   "SELECT percentile_cont(x, '0.9'), typeof(median(2)), median(NULL), percentile(x, 0), percentile(x, 100) FROM t",
   ...['percentile(x, 101)', 'percentile(x, x)', "median('a')", 'median(9e999)'].map((call) => `SELECT ${call} FROM t`),
   'PRAGMA encoding',
+  "SELECT typeof(uuid7_timestamp_ms(uuid7())), uuid7_timestamp_ms('01890a5d-ac96-774b-bcce-b302099a8057')",
   "SELECT x REGEXP '^-?\\d\\.\\d$', x'610062' REGEXP 'a$', x'' REGEXP '^$', typeof(1 REGEXP 1), length(uuid()) FROM t",
   "SELECT count(DISTINCT uuid()), 'a' REGEXP '(a)\\1' FROM t",
   "SELECT count(DISTINCT uuid()), hex(vector32('[1,2]')), typeof(vector('[]')), vector_extract(x'') FROM t",
@@ -216,6 +217,13 @@ test('a table of a module that views lack makes an estimate, which still shows a
   await expect(run(view, [`${NUMBERS} INSERT INTO f SELECT i, i FROM c`], 200)).rejects.toMatchObject({
     reason: 'timeout',
   })
+})
+
+test('the local time of a view is UTC, as in rqlited', async () => {
+  const time = '2024-02-29 13:14:15'
+  expect(await rows(open(), `SELECT datetime('${time}', 'localtime'), datetime('${time}', 'utc')`)).toEqual([
+    [time, time],
+  ])
 })
 
 describe('a checkpoint', () => {

@@ -1,5 +1,5 @@
-import { type FileHandle, open } from 'node:fs/promises'
-import { DATABASE_HEADER, FRAME_HEADER, frameOffset, WAL_HEADER } from '@dbcluster/base'
+import { open } from 'node:fs/promises'
+import { DATABASE_HEADER, readFrame, readWal } from '@dbcluster/base'
 
 /** A log with more frames is not searched to its end. It counts as one with a table. */
 const FRAMES_MAX = 10_000
@@ -8,7 +8,7 @@ const FRAMES_MAX = 10_000
 export const schemaVersionOf = async (file: string): Promise<number> => {
   const handle = await open(file)
   try {
-    return await numberAt(handle, DATABASE_HEADER.schemaVersionAt)
+    return (await handle.read(Buffer.alloc(4), 0, 4, DATABASE_HEADER.schemaVersionAt)).buffer.readUInt32BE()
   } finally {
     await handle.close()
   }
@@ -22,10 +22,10 @@ export const hasHadTable = async (file: string): Promise<boolean> => {
   })
   if (log === undefined) return false
   try {
-    const pageBytes = await numberAt(log, WAL_HEADER.pageSizeAt)
+    const wal = readWal(log.fd)
     for (let frame = 0; frame < FRAMES_MAX; frame += 1) {
-      // A database without tables has only page 1. Beyond the end of the log the number is 0.
-      const page = await numberAt(log, frameOffset(frame, pageBytes) + FRAME_HEADER.pageAt)
+      // A database without tables has only page 1.
+      const page = readFrame(wal, frame)?.page ?? 0
       if (page !== 1) return page > 1
     }
     return true
@@ -33,6 +33,3 @@ export const hasHadTable = async (file: string): Promise<boolean> => {
     await log.close()
   }
 }
-
-const numberAt = async (handle: FileHandle, at: number): Promise<number> =>
-  (await handle.read(Buffer.alloc(4), 0, 4, at)).buffer.readUInt32BE()

@@ -1,4 +1,4 @@
-/* Sizes and offsets in SQLite's files (https://sqlite.org/fileformat2.html). All numbers are big-endian. */
+/* Sizes and offsets in SQLite's database files (https://sqlite.org/fileformat2.html). All numbers are big-endian. */
 
 /** Each database file begins with this text. */
 export const DATABASE_MAGIC = 'SQLite format 3\0'
@@ -27,12 +27,6 @@ export const DATABASE_HEADER = {
 
 export const JOURNAL_MODE = { rollback: 1, wal: 2 } as const
 
-/** The first bytes of a write-ahead log. */
-export const WAL_HEADER = { bytes: 32, pageSizeAt: 8, saltsAt: 16, sumAt: 24 } as const
-
-/** The bytes before each page in a write-ahead log. */
-export const FRAME_HEADER = { bytes: 24, pageAt: 0, pagesAt: 4, saltsAt: 8, sumAt: 16 } as const
-
 const UTF8 = 1
 
 /** Whether these bytes begin as a database file does. */
@@ -50,16 +44,3 @@ export const pageBytesOf = (header: Buffer): number => {
 
 /** Whether a database header states UTF-8, or no encoding yet. */
 export const isUtf8Database = (header: Buffer): boolean => header.readUInt32BE(DATABASE_HEADER.encodingAt) <= UTF8
-
-/** Where a frame begins in a write-ahead log. Frames count from 0. */
-export const frameOffset = (frame: number, pageBytes: number): number =>
-  WAL_HEADER.bytes + frame * (FRAME_HEADER.bytes + pageBytes)
-
-/** Whether a frame ends a transaction. Only such a frame states the number of pages in the database. */
-export const isCommitFrame = (header: Buffer): boolean => header.readUInt32BE(FRAME_HEADER.pagesAt) > 0
-
-/** The salts of a write-ahead log, in hexadecimal. They change when the log starts over. */
-export const saltsOfWal = (header: Buffer): string => header.toString('hex', WAL_HEADER.saltsAt, WAL_HEADER.sumAt)
-
-/** The salts of a frame, in hexadecimal. A frame with other salts than its log is left from before a checkpoint. */
-export const saltsOfFrame = (header: Buffer): string => header.toString('hex', FRAME_HEADER.saltsAt, FRAME_HEADER.sumAt)

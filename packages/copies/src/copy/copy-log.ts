@@ -1,5 +1,5 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
-import { WAL_HEADER } from '@dbcluster/base'
+import { readWal } from '@dbcluster/base'
 import { writeAll } from '../write-all.js'
 
 const BLOCK_BYTES = 1024 * 1024
@@ -12,7 +12,7 @@ const BLOCK_BYTES = 1024 * 1024
 export const copyLog = (from: string, to: string, lengthOf?: (log: number) => number): boolean => {
   const log = openSync(from, 'r')
   const copy = openSync(to, 'wx', 0o600)
-  const header = headerOf(log)
+  const { salts } = readWal(log)
   const block = Buffer.allocUnsafe(BLOCK_BYTES)
   const size = lengthOf?.(log) ?? fstatSync(log).size
   for (let at = 0; at < size; ) {
@@ -21,14 +21,8 @@ export const copyLog = (from: string, to: string, lengthOf?: (log: number) => nu
     writeAll(copy, block.subarray(0, length))
     at += length
   }
-  const isSame = headerOf(log).equals(header)
+  const isSame = readWal(log).salts === salts
   closeSync(copy)
   closeSync(log)
   return isSame
-}
-
-/** The header has a checksum, and salts that change when SQLite restarts the log. */
-const headerOf = (log: number): Buffer => {
-  const header = Buffer.alloc(WAL_HEADER.bytes)
-  return header.subarray(0, readSync(log, header, 0, WAL_HEADER.bytes, 0))
 }

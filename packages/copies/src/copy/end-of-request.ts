@@ -1,5 +1,5 @@
 import { fstatSync, readSync } from 'node:fs'
-import { DATABASE_HEADER, FRAME_HEADER, isCommitFrame, saltsOfFrame, saltsOfWal, WAL_HEADER } from '@dbcluster/base'
+import { countFrames, DATABASE_HEADER, readFrame, readWal, walBytes } from '@dbcluster/base'
 
 /** The copy keeps rqlited from taking a snapshot while it waits, and a snapshot fails after 5 s. */
 const WAIT_MAX_MS = 3_000
@@ -7,7 +7,7 @@ const POLL_MS = 5
 
 /** A transaction in the log. */
 interface Commit {
-  /** Offset of the byte after it. */
+  /** The frames up to its end. */
   readonly end: number
   /** The data version after it. */
   readonly version: number
@@ -22,11 +22,9 @@ interface Commit {
  * @param file descriptor of the database
  */
 export const endOfRequest = (log: number, file: number): number => {
-  const start = {
-    end: WAL_HEADER.bytes,
-    version: bytesAt(file, DATABASE_HEADER.applicationIdAt, 4).readUInt32BE(),
-    endsRequest: true,
-  }
+  const header = Buffer.alloc(DATABASE_HEADER.bytes)
+  readSync(file, header, 0, header.length, 0)
+  const start = { end: 0, version: versionIn(header), endsRequest: true }
   let last: Commit = start
   let wholeEnd: number = start.end
   for (const commit of commitsAfter(log, start)) {
@@ -35,36 +33,28 @@ export const endOfRequest = (log: number, file: number): number => {
   }
   const untilMs = Math.min(Date.now(), fstatSync(log).mtimeMs) + WAIT_MAX_MS
   while (!last.endsRequest) {
-    if (Date.now() > untilMs) return wholeEnd
+    if (Date.now() > untilMs) return walBytes(readWal(log), wholeEnd)
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, POLL_MS)
     for (const commit of commitsAfter(log, last)) {
       last = commit
       if (commit.endsRequest) break
     }
   }
-  return last.end
+  return walBytes(readWal(log), last.end)
 }
 
 function* commitsAfter(log: number, from: Commit): Generator<Commit> {
-  const header = bytesAt(log, 0, WAL_HEADER.bytes)
-  const frameBytes = FRAME_HEADER.bytes + header.readUInt32BE(WAL_HEADER.pageSizeAt)
-  const versionAt = FRAME_HEADER.bytes + DATABASE_HEADER.applicationIdAt
-  const { size } = fstatSync(log)
+  const [wal, header] = [readWal(log), Buffer.alloc(DATABASE_HEADER.bytes)]
+  const count = countFrames(wal)
   let [committed, version] = [from.version, from.version]
-  for (let at = from.end; at + frameBytes <= size; at += frameBytes) {
-    const frame = bytesAt(log, at, versionAt + 4)
-    // A frame with another salt is left from before the log was restarted.
-    if (saltsOfFrame(frame) !== saltsOfWal(header)) return
-    if (frame.readUInt32BE(FRAME_HEADER.pageAt) === 1) version = frame.readUInt32BE(versionAt)
-    if (!isCommitFrame(frame)) continue
-    yield { end: at + frameBytes, version, endsRequest: version !== committed }
+  for (let at = from.end; at < count; at += 1) {
+    const frame = readFrame(wal, at, header)
+    if (frame === undefined || frame.isLeftOver) return
+    if (frame.page === 1) version = versionIn(header)
+    if (frame.pagesAfterCommit === 0) continue
+    yield { end: at + 1, version, endsRequest: version !== committed }
     committed = version
   }
 }
 
-/** Zeros beyond the end of the file. */
-const bytesAt = (descriptor: number, at: number, length: number): Buffer => {
-  const bytes = Buffer.alloc(length)
-  readSync(descriptor, bytes, 0, length, at)
-  return bytes
-}
+const versionIn = (header: Buffer): number => header.readUInt32BE(DATABASE_HEADER.applicationIdAt)

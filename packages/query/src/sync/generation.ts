@@ -1,4 +1,4 @@
-import { FRAME_HEADER } from '@dbcluster/base'
+import { writeFrame } from '@dbcluster/base'
 import { SYNC_FRAME_BYTES, SYNC_PAGE_BYTES, SYNC_PART_PAGES } from '@dbcluster/protocol/internal'
 import { type Place, readPages } from './page-files.js'
 
@@ -99,9 +99,11 @@ export const readFrames = async (frames: readonly Frame[]): Promise<Buffer> => {
   const bytes = Buffer.alloc(frames.length * SYNC_FRAME_BYTES)
   for (const [at, { page, commits }] of frames.entries()) {
     const frame = bytes.subarray(at * SYNC_FRAME_BYTES, (at + 1) * SYNC_FRAME_BYTES)
-    frame.writeUInt32BE(page, FRAME_HEADER.pageAt)
-    frame.writeUInt32BE(commits, FRAME_HEADER.pagesAt)
-    pages.copy(frame, FRAME_HEADER.bytes, at * SYNC_PAGE_BYTES)
+    writeFrame(
+      frame,
+      { page, pagesAfterCommit: commits },
+      pages.subarray(at * SYNC_PAGE_BYTES, (at + 1) * SYNC_PAGE_BYTES),
+    )
   }
   return bytes
 }

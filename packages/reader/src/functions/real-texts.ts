@@ -1,7 +1,7 @@
 import { mayHaveTwoTexts, printedAsText, REAL_FUNCTIONS } from '@dbcluster/sql/internal'
 import type { DatabaseSyncInstance } from '@photostructure/sqlite'
+import type { Pointer } from '../wasm/c-api.js'
 import { loadModule, SqliteInstance } from '../wasm/instance.js'
-import type { Pointer } from '../wasm/sqlite-memory.js'
 import { compile } from '../wasm/statements.js'
 
 const READ_WRITE = 2

@@ -3,7 +3,8 @@ import { Catalog, type RealArguments, withRealTexts } from '@dbcluster/sql/inter
 import { REAL_TEXTS } from '../functions/real-texts.js'
 import type { ReadStatement } from '../types.js'
 import { variantOf } from '../values.js'
-import { DONE, type Pointer, ROW, type SqliteMemory } from '../wasm/sqlite-memory.js'
+import { DONE, type Pointer, ROW } from '../wasm/c-api.js'
+import type { SqliteInstance } from '../wasm/instance.js'
 import { bindArguments, compile } from '../wasm/statements.js'
 import type { MoveReason } from './moves.js'
 
@@ -48,7 +49,7 @@ export const TRUSTED: Form = { valueMaxBytes: VALUE_MAX_BYTES }
 
 /** A connection, and its schema. */
 export interface FormSource {
-  readonly sqlite: SqliteMemory
+  readonly sqlite: SqliteInstance
   readonly database: Pointer
   /** Equal for equal schemas. */
   readonly schemaHash: string

@@ -1,14 +1,15 @@
 import { createHash } from 'node:crypto'
 import { DATABASE_HEADER, LruMap } from '@dbcluster/base'
 import type { JsonRows, SqlArgument } from '@dbcluster/protocol'
+import type { FilePages } from '../file-pages.js'
 import type { ReadStatement } from '../types.js'
 import { hasBareNames } from '../values.js'
-import { type Pointer, ROW } from '../wasm/sqlite-memory.js'
+import { type Pointer, ROW } from '../wasm/c-api.js'
+import type { WriterOptions } from '../wasm/engine.js'
 import { type Arguments, bindArguments, type Compiled, compile, execute } from '../wasm/statements.js'
-import type { InlineEngine } from './engine.js'
 import type { Form, FormSource } from './forms.js'
+import type { InlineEngine } from './inline-engine.js'
 import { type MoveReason, Moves } from './moves.js'
-import type { PageSource } from './page-source.js'
 import { type Wanted, writeRows } from './write-rows.js'
 
 /** Prepared statements that are kept. The least recently used one is evicted first. */
@@ -48,20 +49,20 @@ export class InlineConnection implements FormSource {
   readonly mayWrite: boolean
   readonly #foreignKeys: boolean
   readonly #engine: InlineEngine
-  readonly #file: PageSource
+  readonly #file: FilePages
   readonly #schemaVersion: number
   readonly #prepared = new LruMap<Prepared>(PREPARED_MAX, { onEvict: (prepared) => this.#finalize(prepared) })
   /** The version of the file that the open transaction reads. */
   #version = 0
 
-  /** The engine must work on the file during each call, also of this constructor. @param view if it serves private views */
-  constructor(engine: InlineEngine, file: PageSource, view?: { readonly foreignKeys: boolean }) {
+  /** @param view if it serves private views */
+  constructor(engine: InlineEngine, file: FilePages, view?: WriterOptions) {
     this.mayWrite = view !== undefined
     this.#foreignKeys = view?.foreignKeys === true
     this.#engine = engine
     this.#file = file
     this.#schemaVersion = schemaVersionOf(file)
-    this.database = engine.connect(view)
+    this.database = engine.connect(file, view)
     this.#limit(LIMIT.sql, MAX.sqlBytes)
     this.#limit(LIMIT.columns, MAX.columns)
     this.#limit(LIMIT.depth, MAX.depth)
@@ -204,7 +205,7 @@ export class InlineConnection implements FormSource {
   }
 }
 
-export const schemaVersionOf = ({ header }: PageSource): number => header.readInt32BE(DATABASE_HEADER.schemaVersionAt)
+export const schemaVersionOf = ({ header }: FilePages): number => header.readInt32BE(DATABASE_HEADER.schemaVersionAt)
 
 const refusalOfValues = (values: readonly SqlArgument[], valueMaxBytes: number): MoveReason | undefined => {
   let bytes = 0

@@ -1,14 +1,17 @@
-import { LruMap } from '@dbcluster/base'
+import { existsSync } from 'node:fs'
+import { DATABASE_HEADER, JOURNAL_MODE, LruMap } from '@dbcluster/base'
+import { checkWalIndex } from '../connection.js'
+import { FilePages } from '../file-pages.js'
 import { FirstOpens } from '../first-opens.js'
 import { openFilesMax } from '../open-files-max.js'
+import { ReadFailure } from '../read-failure.js'
 import type { DatabaseFile } from '../types.js'
 import type { InlineConnection } from './inline-connection.js'
-import { LiveFile } from './live-file.js'
 import { Moves } from './moves.js'
 
 /** A file that the calling process has open. */
 export interface InlineFile {
-  readonly pages: LiveFile
+  readonly pages: FilePages
   /** Of reads that could not load the schema. */
   readonly moves: Moves
   /** The file of the last read. If the next read passes the same object, the path is not checked again. */
@@ -25,7 +28,7 @@ export class InlineFiles {
     return this.#files.size
   }
 
-  /** A file at its last commit. @throws ReadFailure as the constructor of {@link LiveFile} does */
+  /** A file at its last commit. @throws ReadFailure `moved` if it is missing, or is not a file that rqlited writes; `unavailable`, `damaged` */
   get(file: DatabaseFile): InlineFile {
     const known = this.#files.get(file.path)
     if (known !== undefined && isFresh(known, file)) {
@@ -33,7 +36,7 @@ export class InlineFiles {
       return known
     }
     this.release(file.path)
-    const opened = { pages: new LiveFile(file), moves: new Moves(), file, connection: undefined }
+    const opened = { pages: openPages(file), moves: new Moves(), file, connection: undefined }
     this.#files.set(file.path, opened)
     this.#firstOpens.onOpened(file.path)
     return opened
@@ -68,6 +71,20 @@ export class InlineFiles {
     for (const opened of this.#files.values()) close(opened)
     this.#files.clear()
   }
+}
+
+const openPages = ({ path, isImmutable }: DatabaseFile): FilePages => {
+  if (existsSync(`${path}-wal`)) checkWalIndex(path)
+  const pages = new FilePages(path)
+  let isUsable = false
+  try {
+    const isWal = pages.mainHeader()[DATABASE_HEADER.journalModeAt] === JOURNAL_MODE.wal
+    isUsable = (isWal || isImmutable === true) && pages.refresh() && pages.isCurrent()
+  } finally {
+    if (!isUsable) pages.close()
+  }
+  if (!isUsable) throw new ReadFailure('moved', `rqlited has replaced ${path}, or is about to`)
+  return pages
 }
 
 const isFresh = ({ file, pages }: InlineFile, wanted: DatabaseFile): boolean =>

@@ -5,9 +5,9 @@ import type { Times } from '../times.js'
 import type { ReadStatement, ReadsJob } from '../types.js'
 import { variantOf } from '../values.js'
 import { loadModule } from '../wasm/instance.js'
-import { InlineEngine } from './engine.js'
 import { Forms, TRUSTED } from './forms.js'
 import { InlineConnection } from './inline-connection.js'
+import { InlineEngine } from './inline-engine.js'
 import { type InlineFile, InlineFiles } from './inline-files.js'
 import type { MoveReason } from './moves.js'
 import { JSON_VALUES } from './write-rows.js'
@@ -53,8 +53,7 @@ export class InlineReads {
     const engine = this.#engine
     try {
       if (engine.keptBytes > KEPT_MAX_BYTES) this.#forgetTexts(engine)
-      engine.workOn(opened.pages)
-      engine.budget.start(Math.max(job.budgetMs, PREPARE_MS))
+      engine.begin(Math.max(job.budgetMs, PREPARE_MS))
       const outcome = this.#connect(engine, opened, job) ?? this.#runAll(engine, opened, job)
       if (engine.isBroken) return this.#discard()
       if (!engine.hasReadPages || opened.pages.isIntact()) return outcome

@@ -2,7 +2,8 @@ import { isWhole, type JsonRows, writeJson } from '@dbcluster/protocol'
 import type { ValueFormat } from '@dbcluster/protocol/internal'
 import { fieldsOf } from '../query-as-json.js'
 import type { ReadStatement, ResultLimits } from '../types.js'
-import { BLOB, DONE, INTEGER, REAL, ROW, type SqliteMemory, TEXT } from '../wasm/sqlite-memory.js'
+import { BLOB, DONE, INTEGER, REAL, ROW, TEXT } from '../wasm/c-api.js'
+import type { SqliteInstance } from '../wasm/instance.js'
 import type { Compiled } from '../wasm/statements.js'
 
 /** The values as reader processes write them. */
@@ -25,7 +26,7 @@ export interface Wanted extends Pick<ReadStatement, 'withObjects' | 'withTypes'>
  * @returns `size` beyond a limit; SQLite's result code after an error
  */
 export const writeRows = (
-  sqlite: SqliteMemory,
+  sqlite: SqliteInstance,
   { statement, columns, types }: Compiled,
   { format, limits, withObjects, withTypes }: Wanted,
 ): JsonRows | 'size' | number => {

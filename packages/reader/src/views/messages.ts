@@ -1,4 +1,4 @@
-import type { Mark } from './pages/file-pages.js'
+import type { Mark } from './marked-pages.js'
 import type { ViewJob, ViewResult, ViewSource, ViewStep } from './types.js'
 import type { ViewFailureReason } from './view-failure.js'
 

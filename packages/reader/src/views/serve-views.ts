@@ -1,11 +1,11 @@
 import type { Duplex } from 'node:stream'
 import { Channel, LruMap, streamPort, type Watched } from '@dbcluster/base'
 import { OVERRUN_EXIT_CODE, systemHasMemory } from '../process/exit-cause.js'
+import { loadModule } from '../wasm/instance.js'
 import { ViewConnection } from './engine/view-connection.js'
 import { ViewEngine } from './engine/view-engine.js'
-import { WasmSqlite } from './engine/wasm-sqlite.js'
+import { MarkedPages } from './marked-pages.js'
 import type { ViewMethods, ViewParentMethods, ViewRequest, ViewResponse } from './messages.js'
-import { FilePages } from './pages/file-pages.js'
 import { ViewFailure } from './view-failure.js'
 
 /** Views that stay open between their jobs. Those with writes cost more to build again, so the others cannot evict them. */
@@ -14,9 +14,9 @@ const OPEN_MAX = { reading: 16, writing: 64 } as const
 const HEAP_MAX_BYTES = 256 * 1024 * 1024
 
 /** The whole program of a process that holds private views. It runs its parent's jobs in order. */
-export const serveViews = async (stream: Duplex, watched: Watched): Promise<void> => {
-  const sqlite = await WasmSqlite.load()
-  const engine = new ViewEngine(sqlite)
+export const serveViews = (stream: Duplex, watched: Watched): void => {
+  const engine = new ViewEngine(loadModule('views'))
+  const { sqlite } = engine
   const onEvict = (view: ViewConnection): void => view.close()
   const reading = new LruMap(OPEN_MAX.reading, { onEvict })
   const writing = new LruMap(OPEN_MAX.writing, { onEvict })
@@ -29,24 +29,24 @@ export const serveViews = async (stream: Duplex, watched: Watched): Promise<void
   }
 
   const run = ({ id, job, build }: ViewRequest): ViewResponse => {
-    let pages: FilePages | undefined
+    let marked: MarkedPages | undefined
     let view = take(id)
     try {
       if (build !== undefined) {
-        pages = new FilePages(build.source.path, build.mark)
-        view = new ViewConnection(engine, pages, build.source)
+        marked = new MarkedPages(build.source.path, build.mark)
+        view = new ViewConnection(engine, marked, build.source)
       }
       if (view === undefined) return { type: 'unknown' }
       const result = view.run(job, build?.history)
       const open = view.hasWrites ? writing : reading
       open.set(id, view)
-      return { type: 'result', result, mark: view.pages.mark, buildMs: view.buildMs }
+      return { type: 'result', result, mark: view.marked.mark, buildMs: view.buildMs }
     } catch (error) {
       // Any other error has left SQLite in the middle of a call.
       if (!(error instanceof ViewFailure)) return process.exit(isOfSystem(error) ? 1 : OVERRUN_EXIT_CODE)
       if (error.reason === 'memory' && !systemHasMemory()) return process.exit(1)
       view?.close()
-      pages?.close()
+      marked?.pages.close()
       return { type: 'failure', reason: error.reason, message: error.message, step: error.step }
     } finally {
       if (sqlite.hasOverflowed) process.exit(OVERRUN_EXIT_CODE)

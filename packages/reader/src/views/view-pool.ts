@@ -154,8 +154,7 @@ export class ViewPool {
   #start(): void {
     const nodeOptions = [`--max-old-space-size=${HEAP_MIB}`]
     const process: ViewProcess = new Child<ViewMethods, ViewParentMethods>(
-      // rqlited has the same time zone.
-      { kind: 'worker', program: this.#init.program, args: [VIEWS], nodeOptions, env: { TZ: 'UTC' } },
+      { kind: 'worker', program: this.#init.program, args: [VIEWS], nodeOptions },
       {
         ready: () => {
           worker.isReady = true

@@ -1,8 +1,6 @@
 import { isWhole, isWholeReal, type SqlArgument } from '@dbcluster/protocol'
-import type { Pointer, SqliteMemory } from './sqlite-memory.js'
-
-/** Makes SQLite copy a value. */
-export const TRANSIENT = -1
+import { type Pointer, TRANSIENT } from './c-api.js'
+import type { SqliteInstance } from './instance.js'
 
 /** A compiled statement, with the names and the declared types of its columns. */
 export interface Compiled {
@@ -18,11 +16,11 @@ export interface Arguments {
 }
 
 /** Runs a text without parameters, and drops its rows. @returns SQLite's result code */
-export const execute = (sqlite: SqliteMemory, database: Pointer, sql: string): number =>
+export const execute = (sqlite: SqliteInstance, database: Pointer, sql: string): number =>
   sqlite.withCopy(sql, (text) => sqlite.c.sqlite3_exec(database, text, 0, 0, 0))
 
 /** Compiles the first statement of a text. @returns undefined after an error, which the connection has */
-export const compile = (sqlite: SqliteMemory, database: Pointer, sql: string): Compiled | undefined => {
+export const compile = (sqlite: SqliteInstance, database: Pointer, sql: string): Compiled | undefined => {
   const { c, out } = sqlite
   if (sqlite.withCopy(sql, (text, bytes) => c.sqlite3_prepare_v2(database, text, bytes + 1, out, 0)) !== 0)
     return undefined
@@ -34,7 +32,11 @@ export const compile = (sqlite: SqliteMemory, database: Pointer, sql: string): C
 }
 
 /** Binds all parameters. A missing value is NULL. @returns SQLite's result code */
-export const bindArguments = (sqlite: SqliteMemory, statement: Pointer, { params = [], named }: Arguments): number => {
+export const bindArguments = (
+  sqlite: SqliteInstance,
+  statement: Pointer,
+  { params = [], named }: Arguments,
+): number => {
   const { c } = sqlite
   const count = c.sqlite3_bind_parameter_count(statement)
   for (let number = 1, next = 0; number <= count; number += 1) {
@@ -46,7 +48,7 @@ export const bindArguments = (sqlite: SqliteMemory, statement: Pointer, { params
   return 0
 }
 
-const bindValue = (sqlite: SqliteMemory, statement: Pointer, number: number, value: SqlArgument): number => {
+const bindValue = (sqlite: SqliteInstance, statement: Pointer, number: number, value: SqlArgument): number => {
   const { c } = sqlite
   if (value === null) return c.sqlite3_bind_null(statement, number)
   if (typeof value === 'bigint') return c.sqlite3_bind_int64(statement, number, value)

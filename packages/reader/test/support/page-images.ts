@@ -1,22 +1,24 @@
 import { copyFileSync, existsSync, readFileSync, rmSync } from 'node:fs'
 import { DatabaseSync } from '@photostructure/sqlite'
 import type { ViewFailure } from '../../src/index.js'
-import { FilePages, type Mark } from '../../src/views/pages/file-pages.js'
+import { type Mark, MarkedPages } from '../../src/views/marked-pages.js'
 
 export type { Mark }
 
 /** All pages that a view shows now, or at a mark; or why it shows none. */
 export const viewImage = (path: string, mark?: Mark): { bytes: Buffer; mark: Mark } | string => {
-  let pages: FilePages | undefined
+  let marked: MarkedPages | undefined
   try {
-    pages = new FilePages(path, mark)
-    const [bytes, size] = [Buffer.alloc(pages.describe().bytes), pages.pageBytes]
-    for (let at = 0; at < bytes.length; at += size) pages.read(at / size + 1, bytes.subarray(at, at + size))
-    return pages.isIntact() ? { bytes, mark: pages.mark } : 'moved'
+    marked = new MarkedPages(path, mark)
+    const { pages } = marked
+    const [bytes, size] = [Buffer.alloc(pages.bytes), pages.pageBytes]
+    for (let at = 0; at < bytes.length; at += size)
+      if (!pages.readPage(at / size + 1, bytes.subarray(at, at + size))) return 'moved'
+    return marked.isIntact() ? { bytes, mark: marked.mark } : 'moved'
   } catch (error) {
     return (error as ViewFailure).reason ?? String(error)
   } finally {
-    pages?.close()
+    marked?.pages.close()
   }
 }
 

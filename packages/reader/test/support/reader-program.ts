@@ -21,7 +21,6 @@ serveReader(new Socket({ fd: 3, readable: true, writable: true }))`,
 /** Makes a program from the sources of a package that reads databases. @returns its path */
 export const buildProgram = (name: string, folder: string, contents: string): string => {
   const binding = pathToFileURL(join(FOLDER, 'node_modules/@photostructure/sqlite/dist/index.mjs')).href
-  const wasm = pathToFileURL(join(FOLDER, 'node_modules/@sqlite.org/sqlite-wasm/node.mjs')).href
   const vec = pathToFileURL(join(FOLDER, 'node_modules/sqlite-vec/index.mjs')).href
   const { outputFiles } = buildSync({
     stdin: { contents, resolveDir: folder },
@@ -31,8 +30,8 @@ export const buildProgram = (name: string, folder: string, contents: string): st
     format: 'esm',
     banner: { js: REQUIRE },
     conditions: ['@dbcluster/source'],
-    alias: { '@photostructure/sqlite': binding, '@sqlite.org/sqlite-wasm': wasm, 'sqlite-vec': vec },
-    external: [binding, wasm, vec],
+    alias: { '@photostructure/sqlite': binding, 'sqlite-vec': vec },
+    external: [binding, vec],
     logLevel: 'error',
   })
   const cache = join(folder, 'node_modules', '.cache')

@@ -1,7 +1,7 @@
 import { lstatSync } from 'node:fs'
-import { lstat, open, readdir } from 'node:fs/promises'
+import { lstat, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { FRAME_HEADER, frameOffset, LruMap, saltsOfFrame, saltsOfWal, WAL_HEADER } from '@dbcluster/base'
+import { countFrames, LruMap, readFrame, withWal } from '@dbcluster/base'
 import { type ReplicaFiles, replicaFiles } from '../internals/replica-files.js'
 
 /** How long the size of a directory is good for: what asks for many of them, asks again soon. */
@@ -23,7 +23,7 @@ export class ReplicaSizes {
 
   constructor(dataDir: string) {
     this.#disk = new SizeCache(DISK_FRESH_MS, (name) => bytesIn(join(dataDir, name)))
-    this.#data = new SizeCache(DATA_FRESH_MS, (name) => dataBytes(replicaFiles(join(dataDir, name))))
+    this.#data = new SizeCache(DATA_FRESH_MS, async (name) => dataBytes(replicaFiles(join(dataDir, name))))
   }
 
   /** Bytes on disk, logs and snapshots included, as of the last 10 s; 0 when there is no directory. */
@@ -88,8 +88,7 @@ const bytesIn = async (directory: string): Promise<number> => {
 }
 
 /** New pages stay in the write-ahead log until rqlited takes a snapshot, so the main file alone may be far too small. */
-const dataBytes = async ({ database, wal }: ReplicaFiles): Promise<number> =>
-  (await bytesAfterLastCommit(wal).catch(() => 0)) || sizeOf(database)
+const dataBytes = ({ database, wal }: ReplicaFiles): number => bytesAfterLastCommit(wal) || sizeOf(database)
 
 /** 0 for a file that cannot be read. An order by size measures all replicas, and the thread pool would cost ten times the call itself. */
 const sizeOf = (path: string): number => {
@@ -100,24 +99,16 @@ const sizeOf = (path: string): number => {
   }
 }
 
-/**
- * The size of the database that the last frame of a write-ahead log states;
- * 0 if that frame is no commit. SQLite holds no lock on this file, so closing it releases none of this process.
- */
-const bytesAfterLastCommit = async (path: string): Promise<number> => {
-  const size = sizeOf(path)
-  if (size <= WAL_HEADER.bytes) return 0
-  const file = await open(path)
+/** The size of the database that the last frame of a write-ahead log states; 0 if that frame is no commit, or cannot be read. */
+const bytesAfterLastCommit = (path: string): number => {
+  if (sizeOf(path) === 0) return 0
   try {
-    const { buffer: header } = await file.read(Buffer.alloc(WAL_HEADER.bytes), 0, WAL_HEADER.bytes, 0)
-    const pageBytes = header.readUInt32BE(WAL_HEADER.pageSizeAt)
-    const frames = Math.floor((size - WAL_HEADER.bytes) / (FRAME_HEADER.bytes + pageBytes))
-    if (frames === 0) return 0
-    const at = frameOffset(frames - 1, pageBytes)
-    const { buffer: frame } = await file.read(Buffer.alloc(FRAME_HEADER.bytes), 0, FRAME_HEADER.bytes, at)
-    // A frame with another salt is left from before the last checkpoint.
-    return saltsOfFrame(frame) === saltsOfWal(header) ? frame.readUInt32BE(FRAME_HEADER.pagesAt) * pageBytes : 0
-  } finally {
-    await file.close()
+    return withWal(path, (wal) => {
+      const count = countFrames(wal)
+      const last = count === 0 ? undefined : readFrame(wal, count - 1)
+      return last?.isLeftOver === false ? last.pagesAfterCommit * wal.pageBytes : 0
+    })
+  } catch {
+    return 0
   }
 }

@@ -1,7 +1,7 @@
 import { closeSync, openSync, statfsSync } from 'node:fs'
 import { SYNC_PAGE_BYTES as PAGE_BYTES } from '@dbcluster/protocol/internal'
-import type { FilePages } from '../pages/file-pages.js'
-import type { PrivateFile } from '../pages/private-file.js'
+import type { MarkedPages } from '../marked-pages.js'
+import type { PrivateFile } from '../private-file.js'
 import { ViewFailure } from '../view-failure.js'
 import { type ClientHeader, ClientPages } from './client-pages.js'
 import { hashOf, PageHashes, writeWhole } from './page-hashes.js'
@@ -41,13 +41,13 @@ export interface Captured extends CaptureState {
 /** A view without an open transaction. */
 interface View {
   readonly path: string
-  readonly pages: FilePages
+  readonly marked: MarkedPages
   readonly file: PrivateFile
 }
 
 /** @throws ViewFailure `unsupported`, `moved`; `size` beyond `maxBytes`; `disk` with the code of the system's error */
 export const capturePages = (view: View, job: CaptureJob): Captured => {
-  const { pageBytes } = view.pages
+  const { pageBytes } = view.marked.pages
   if (pageBytes !== PAGE_BYTES) throw new ViewFailure('unsupported', `its pages have ${pageBytes} bytes`)
   const descriptors: number[] = []
   const open = (path: string): number => descriptors[descriptors.push(openSync(path, 'r+')) - 1] as number
@@ -69,7 +69,7 @@ const capture = (
   const source = new ClientPages(view.file, header)
   // If the caller has lost the result of a capture, the hashes are ahead of its log. All pages are new then.
   const knownSize = hashes.sequence === last.sequence ? last.size : 0
-  const written = last.trail && pagesSince(view.path, last.trail, view.pages.mark)
+  const written = last.trail && pagesSince(view.path, last.trail, view.marked.mark)
   const rewritten = view.file.writtenBlocks().map((block) => block + 1)
   const numbers = written ? candidates(source, [1, ...written, ...rewritten], knownSize) : candidates(source, [], 0)
 
@@ -89,8 +89,8 @@ const capture = (
     writeWhole(target, batch.subarray(0, bytes), at)
   }
 
-  const trail = beginTrail(view.path, view.pages.mark)
-  if (!view.pages.isIntact()) throw new ViewFailure('moved', 'rqlited has changed its file during the capture')
+  const trail = beginTrail(view.path, view.marked.mark)
+  if (!view.marked.isIntact()) throw new ViewFailure('moved', 'rqlited has changed its file during the capture')
   const sequence = last.sequence + 1
   hashes.store(sequence)
   // The next view may leave a page as it is that this one has rewritten.

@@ -1,6 +1,6 @@
 import { DATABASE_HEADER, journalModeBytes } from '@dbcluster/base'
 import { SYNC_PAGE_BYTES as PAGE_BYTES } from '@dbcluster/protocol/internal'
-import type { PrivateFile } from '../pages/private-file.js'
+import type { PrivateFile } from '../private-file.js'
 
 /** The length of a b-tree page's header, by its first byte. In a file below 128 GiB, an overflow page begins with 0 or 1. */
 const TREE_HEADER_BYTES: Readonly<Record<number, number>> = { 2: 12, 5: 12, 10: 8, 13: 8 }

@@ -1,7 +1,6 @@
-import { closeSync, openSync, readSync, statSync } from 'node:fs'
-import { FRAME_HEADER, frameOffset, isCommitFrame, saltsOfFrame, saltsOfWal, WAL_HEADER } from '@dbcluster/base'
-import { SYNC_PAGE_BYTES } from '@dbcluster/protocol/internal'
-import type { Mark } from '../pages/file-pages.js'
+import { statSync } from 'node:fs'
+import { readFrame, type Wal, type WalFrame, withWal } from '@dbcluster/base'
+import type { Mark } from '../marked-pages.js'
 
 /** Beyond so many frames or pages, a trail ends. Comparing the whole file costs little more then. */
 const LENGTH_MAX = 20_000
@@ -41,40 +40,37 @@ export const followWal = (
   trail: WalTrail,
   framesMax = Number.POSITIVE_INFINITY,
 ): WalTrail | undefined => {
-  let log: number | undefined
   try {
-    log = openSync(`${path}-wal`, 'r')
-    return follow(log, trail, framesMax)
+    return withWal(`${path}-wal`, (wal) => follow(wal, trail, framesMax))
   } catch {
     return undefined
-  } finally {
-    if (log !== undefined) closeSync(log)
   }
 }
 
-const follow = (log: number, trail: WalTrail, framesMax: number): WalTrail | undefined => {
-  const header = Buffer.alloc(WAL_HEADER.bytes)
-  const read = (at: number): boolean => readSync(log, header, 0, header.length, at) === header.length
-  if (!read(0)) return trail
-  const salts = saltsOfWal(header)
-  const readFrame = (frame: number): boolean =>
-    read(frameOffset(frame, SYNC_PAGE_BYTES)) && saltsOfFrame(header) === salts
-  const first = salts === trail.salts ? trail.frames : 0
+const follow = (wal: Wal, trail: WalTrail, framesMax: number): WalTrail | undefined => {
+  const frameAt = (at: number): WalFrame | undefined => {
+    const frame = readFrame(wal, at)
+    return frame?.isLeftOver === false ? frame : undefined
+  }
+  const first = wal.salts === trail.salts ? trail.frames : 0
   let frames = first
-  for (let frame = first; frame < framesMax && readFrame(frame); frame += 1) {
-    if (trail.pages.length + frame - first > LENGTH_MAX) return undefined
-    if (isCommitFrame(header)) frames = frame + 1
+  for (let at = first; at < framesMax; at += 1) {
+    const frame = frameAt(at)
+    if (frame === undefined) break
+    if (trail.pages.length + at - first > LENGTH_MAX) return undefined
+    if (frame.pagesAfterCommit > 0) frames = at + 1
   }
   if (frames === first) return trail
   // Only frames before a commit are final. The first pass may have seen those of a transaction that was rolled back.
   const pages = new Set(trail.pages)
   let { commits } = trail
-  for (let frame = first; frame < frames; frame += 1) {
-    if (!readFrame(frame)) return trail
-    pages.add(header.readUInt32BE(FRAME_HEADER.pageAt))
-    if (isCommitFrame(header)) commits += 1
+  for (let at = first; at < frames; at += 1) {
+    const frame = frameAt(at)
+    if (frame === undefined) return trail
+    pages.add(frame.page)
+    if (frame.pagesAfterCommit > 0) commits += 1
   }
-  return { ...trail, salts, frames, commits, pages: [...pages] }
+  return { ...trail, salts: wal.salts, frames, commits, pages: [...pages] }
 }
 
 const identityOf = (path: string): string => {

@@ -1,8 +1,9 @@
 import { DatabaseSync } from '@photostructure/sqlite'
 import { LIBSQL_FUNCTIONS, type Value } from '../../functions/libsql-functions.js'
-import type { Pointer } from '../../wasm/sqlite-memory.js'
+import type { Pointer } from '../../wasm/c-api.js'
+import { FUNCTION, functionOf } from '../../wasm/functions.js'
+import type { SqliteInstance } from '../../wasm/instance.js'
 import { Percentile } from './percentile.js'
-import type { WasmSqlite } from './wasm-sqlite.js'
 
 /** The optional functions that reads have and this build lacks. Type `s` is a scalar one. */
 const OPTIONAL = `SELECT name, narg, type = 's' FROM pragma_function_list
@@ -14,8 +15,8 @@ type Row = readonly Value[]
  * Gives views those functions, and the ones of libSQL. The reader's SQLite computes its scalar ones, in an empty database in memory.
  * @returns a function that adds them to a connection
  */
-export const createOptionalFunctions = (sqlite: WasmSqlite): ((database: Pointer) => void) => {
-  const [{ c }, { capi, wasm }] = [sqlite, sqlite.library]
+export const createOptionalFunctions = (sqlite: SqliteInstance): ((database: Pointer) => void) => {
+  const { c } = sqlite
   const native = new DatabaseSync(':memory:', { returnArrays: true, readBigInts: true })
   const functions = (native.prepare(OPTIONAL).all() as unknown as readonly Row[]).map(([name, count, isScalar]) => ({
     name: String(name),
@@ -24,40 +25,15 @@ export const createOptionalFunctions = (sqlite: WasmSqlite): ((database: Pointer
   }))
   const nameOf = (context: Pointer): string => functions[c.sqlite3_user_data(context)]?.name ?? ''
 
-  const argumentAt = (address: Pointer): Row[number] => {
-    const value = sqlite.pointerAt(address)
-    const type = c.sqlite3_value_type(value)
-    if (type === capi.SQLITE_INTEGER) return BigInt(c.sqlite3_value_int64(value))
-    if (type === capi.SQLITE_FLOAT) return c.sqlite3_value_double(value)
-    if (type === capi.SQLITE_TEXT) return sqlite.textAt(c.sqlite3_value_text(value))
-    // The library gives null for an empty blob.
-    return type === capi.SQLITE_BLOB ? ((capi.sqlite3_value_to_js(value) as Value) ?? new Uint8Array()) : null
-  }
-  const callback = (signature: string, compute: (context: Pointer, row: Row) => unknown): Pointer =>
-    wasm.installFunction(signature, (context: Pointer, length = 0, values: Pointer = 0) => {
-      try {
-        const result = compute(
-          context,
-          Array.from({ length }, (_, at) => argumentAt(values + 4 * at)),
-        )
-        if (typeof result === 'number') c.sqlite3_result_double(context, result)
-        else if (typeof result === 'string')
-          sqlite.withCopy(result, (text, bytes) => c.sqlite3_result_text(context, text, bytes, capi.SQLITE_TRANSIENT))
-        else if (result !== undefined) capi.sqlite3_result_js(context, result as never)
-      } catch (error) {
-        capi.sqlite3_result_error(context, (error as Error).message, -1)
-      }
-    })
-
   const queries = new Map<string, ReturnType<typeof native.prepare>>()
-  const scalar = callback('v(pip)', (context, row) => {
+  const scalar = functionOf(sqlite, (row, context) => {
     const sql = `SELECT ${nameOf(context)}(${row.map(() => '?')})`
     const query = queries.get(sql) ?? native.prepare(sql)
     queries.set(sql, query)
     return (query.get(...row) as unknown as Row)[0]
   })
 
-  const own = callback('v(pip)', (context, row) => LIBSQL_FUNCTIONS[c.sqlite3_user_data(context)]?.compute(...row))
+  const own = functionOf(sqlite, (row, context) => LIBSQL_FUNCTIONS[c.sqlite3_user_data(context)]?.compute(...row))
 
   const running = new Map<Pointer, Percentile>()
   const percentileOf = (context: Pointer): Percentile => {
@@ -66,16 +42,17 @@ export const createOptionalFunctions = (sqlite: WasmSqlite): ((database: Pointer
     running.set(key, percentile)
     return percentile
   }
-  const step = callback('v(pip)', (context, row) => percentileOf(context).add(row))
-  const inverse = callback('v(pip)', (context, row) => percentileOf(context).remove(row))
-  const value = callback('v(p)', (context) => percentileOf(context).result())
-  const final = callback('v(p)', (context) => {
+  const step = functionOf(sqlite, (row, context) => void percentileOf(context).add(row))
+  const inverse = functionOf(sqlite, (row, context) => void percentileOf(context).remove(row))
+  const value = functionOf(sqlite, (_, context) => percentileOf(context).result(), 'iv')
+  const finish = (_: Row, context: Pointer): Value => {
     const result = percentileOf(context).result()
     running.delete(c.sqlite3_aggregate_context(context, 1))
     return result
-  })
+  }
+  const final = functionOf(sqlite, finish, 'iv')
 
-  const flags = capi.SQLITE_UTF8 | capi.SQLITE_DETERMINISTIC
+  const flags = FUNCTION.utf8 | FUNCTION.deterministic
   return (database) => {
     for (const [at, { name, count, isScalar }] of functions.entries()) {
       sqlite.withCopy(name, (text) =>
@@ -85,7 +62,7 @@ export const createOptionalFunctions = (sqlite: WasmSqlite): ((database: Pointer
       )
     }
     for (const [at, { name, compute, isDeterministic }] of LIBSQL_FUNCTIONS.entries()) {
-      const ownFlags = isDeterministic ? flags : capi.SQLITE_UTF8
+      const ownFlags = isDeterministic ? flags : FUNCTION.utf8
       sqlite.withCopy(name, (text) =>
         c.sqlite3_create_function(database, text, compute.length, ownFlags, at, own, 0, 0),
       )

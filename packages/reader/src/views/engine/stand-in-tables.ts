@@ -1,5 +1,5 @@
-import type { Pointer } from '../../wasm/sqlite-memory.js'
-import type { WasmSqlite } from './wasm-sqlite.js'
+import { OK, type Pointer } from '../../wasm/c-api.js'
+import type { SqliteInstance } from '../../wasm/instance.js'
 
 /** The modules that rqlited has and this build lacks, with the columns that they add to those of a table's arguments. */
 const MODULES: Readonly<Record<string, (table: string, given: readonly string[]) => readonly string[]>> = {
@@ -24,20 +24,19 @@ const STRUCT_BYTES = 16
  * whether the rest of a statement ends.
  * @param onUse is called whenever a statement uses such a table
  */
-export const createStandIn = (sqlite: WasmSqlite, onUse: () => void): Pointer => {
-  const { capi, wasm } = sqlite.library
+export const createStandIn = (sqlite: SqliteInstance, onUse: () => void): Pointer => {
   const use = (): number => {
     onUse()
-    return capi.SQLITE_OK
+    return OK
   }
   const allocate = (out: Pointer): number => {
-    const struct = wasm.alloc(STRUCT_BYTES)
+    const struct = sqlite.allocate(STRUCT_BYTES)
     sqlite.heap.fill(0, struct, struct + STRUCT_BYTES).writeUInt32LE(struct, out)
     return use()
   }
   const free = (struct: Pointer): number => {
-    wasm.dealloc(struct)
-    return capi.SQLITE_OK
+    sqlite.c.sqlite3_free(struct)
+    return OK
   }
   const connect = (...[database, , count, texts, out]: readonly [Pointer, Pointer, number, Pointer, Pointer]) => {
     const textAt = (_: unknown, at: number): string => sqlite.textAt(sqlite.pointerAt(texts + 4 * at))
@@ -46,23 +45,30 @@ export const createStandIn = (sqlite: WasmSqlite, onUse: () => void): Pointer =>
     onUse()
     return sqlite.withCopy(definition, (sql) => sqlite.c.sqlite3_declare_vtab(database, sql)) || allocate(out)
   }
-  const module = Object.assign(new capi.sqlite3_module(), { $iVersion: 1 })
-  module.installMethods({
-    // With the same function for both, each name of a module would be a table too.
-    xCreate: (...values: Parameters<typeof connect>) => connect(...values),
-    xConnect: connect,
-    xDisconnect: free,
-    xDestroy: (table: Pointer) => use() || free(table),
-    xOpen: (_: Pointer, out: Pointer) => allocate(out),
-    xClose: free,
-    xEof: () => 1,
-    // WebAssembly checks the number of arguments, so methods cannot share a function.
-    xBestIndex: () => use(),
-    xFilter: () => use(),
-    xUpdate: () => use(),
-    xRename: () => use(),
+  const [useWithTwo, freeWithOne] = [sqlite.addressOf('ii', use), sqlite.addressOf('i', free)]
+  return sqlite.structOf({
+    iVersion: 1,
+    // With the same address for both, each name of a module would be a table too.
+    xCreate: sqlite.addressOf('iiiiii', connect),
+    xConnect: sqlite.addressOf('iiiiii', connect),
+    xBestIndex: useWithTwo,
+    xDisconnect: freeWithOne,
+    xDestroy: sqlite.addressOf('i', (table: Pointer) => use() || free(table)),
+    xOpen: sqlite.addressOf('ii', (_: Pointer, out: Pointer) => allocate(out)),
+    xClose: freeWithOne,
+    xFilter: sqlite.addressOf('iiiii', use),
+    xNext: 0,
+    xEof: sqlite.addressOf('i', () => 1),
+    xColumn: 0,
+    xRowid: 0,
+    xUpdate: sqlite.addressOf('iiii', use),
+    xBegin: 0,
+    xSync: 0,
+    xCommit: 0,
+    xRollback: 0,
+    xFindFunction: 0,
+    xRename: useWithTwo,
   })
-  return module.pointer as Pointer
 }
 
 const fullTextColumns = (table: string, given: readonly string[]): readonly string[] => {

@@ -1,11 +1,12 @@
+import { isUtf8Database } from '@dbcluster/base'
 import { type Times, timed } from '../../times.js'
-import type { Pointer } from '../../wasm/sqlite-memory.js'
+import type { Pointer } from '../../wasm/c-api.js'
 import { capturePages } from '../capture/capture-pages.js'
-import type { FilePages } from '../pages/file-pages.js'
-import { PrivateFile } from '../pages/private-file.js'
+import { type MarkedPages, moved } from '../marked-pages.js'
+import { PrivateFile, type PrivateFileInit } from '../private-file.js'
 import type { ViewJob, ViewOutcome, ViewResult, ViewSource, ViewStep } from '../types.js'
 import { ViewFailure } from '../view-failure.js'
-import type { ViewCallbacks, ViewEngine } from './view-engine.js'
+import type { ViewEngine, ViewWork } from './view-engine.js'
 import { type Budget, SqliteError, ViewStatements } from './view-statements.js'
 
 const SETTINGS =
@@ -13,8 +14,6 @@ const SETTINGS =
 /** Each private file may be this many times as large as the database, and this much more. */
 const GROWTH_MAX = { times: 4, bytes: 1024 ** 3 } as const
 const TEMPORARY_BLOCK_BYTES = 16 * 1024
-/** These bytes of the header say whether the database has a write-ahead log. The view has none. */
-const FORMAT = { from: 18, to: 20, withJournal: 1 } as const
 /** https://sqlite.org/rescode.html */
 const [NOMEM, CORRUPT, CORRUPT_INDEX, WRITE_TRANSACTION] = [7, 11, 779, 2]
 /** Errors that another SQLite may not have. */
@@ -22,15 +21,14 @@ const LACKS = /\b(?:no such (?:module|function|tokenizer|table: (?:jsonb_|pragma
 const CALLS_CHANGES = /\bchanges\b["'`\]]?\s*[(/-]/i
 
 /** One private view in this process: a connection of SQLite to the pages of a file, and to those that it has written. */
-export class ViewConnection implements ViewCallbacks {
-  readonly pages: FilePages
+export class ViewConnection implements ViewWork {
+  readonly marked: MarkedPages
   readonly #engine: ViewEngine
   readonly #source: ViewSource
-  readonly #file: ReturnType<FilePages['describe']>
   readonly #database: Pointer
   readonly #statements: ViewStatements
-  /** The database with the view's writes, once SQLite has opened it. */
-  #private: PrivateFile | undefined
+  /** The database with the view's writes. */
+  readonly #file: PrivateFile
   /** The first error that SQLite saw only as an interrupt or an I/O error. */
   #failure: unknown
   #untilMs = Number.POSITIVE_INFINITY
@@ -41,14 +39,18 @@ export class ViewConnection implements ViewCallbacks {
   #buildMs = 0
 
   /** @throws ViewFailure `unsupported`, `moved` */
-  constructor(engine: ViewEngine, pages: FilePages, source: ViewSource) {
-    this.pages = pages
+  constructor(engine: ViewEngine, marked: MarkedPages, source: ViewSource) {
+    this.marked = marked
     this.#engine = engine
     this.#source = source
-    this.#file = pages.describe()
-    if (!this.#file.isUtf8) throw new ViewFailure('unsupported', 'the database is not in UTF-8')
-    engine.workFor(this)
-    this.#database = engine.connect(source.foreignKeys)
+    if (!isUtf8Database(marked.pages.header)) throw new ViewFailure('unsupported', 'the database is not in UTF-8')
+    const { pageBytes, bytes } = marked.pages
+    const read = (block: number, target: Uint8Array): void => {
+      if (!marked.pages.read(target, block * pageBytes)) throw moved()
+    }
+    this.#file = this.#privateFile({ blockBytes: pageBytes, base: { bytes, read } })
+    engine.work = this
+    this.#database = engine.connect(this.#file, source)
     this.#statements = new ViewStatements(engine.sqlite, this.#database)
   }
 
@@ -67,10 +69,10 @@ export class ViewConnection implements ViewCallbacks {
    * @throws ViewFailure the connection must be closed then
    */
   run(job: ViewJob, history: readonly ViewStep[] | undefined): ViewResult {
-    this.#engine.workFor(this)
+    this.#engine.work = this
     this.#untilMs = performance.now() + job.timeLimitMs
     this.#isEstimate = this.#toleratesIndexes
-    if (history === undefined) this.pages.refresh()
+    if (history === undefined) this.marked.refresh()
     else this.#repeat([{ before: [SETTINGS], sql: 'SELECT 1' }, ...history])
     const outcomes: ViewOutcome[] = []
     const times: Times = []
@@ -87,7 +89,7 @@ export class ViewConnection implements ViewCallbacks {
       throw new ViewFailure(error.reason, error.message, outcomes.length)
     }
     this.#checkPages()
-    const { applicationId } = this.#file
+    const { applicationId } = this.marked
     const result = {
       outcomes,
       times,
@@ -95,34 +97,23 @@ export class ViewConnection implements ViewCallbacks {
       isInTransaction: this.#isInTransaction(),
       isEstimate: this.#isEstimate,
     }
-    const file = this.#private
-    if (job.capture === undefined || file === undefined || outcomes.some((one) => 'failure' in one)) return result
-    return { captured: capturePages({ path: this.#source.path, pages: this.pages, file }, job.capture), ...result }
+    if (job.capture === undefined || outcomes.some((one) => 'failure' in one)) return result
+    return {
+      captured: capturePages({ path: this.#source.path, marked: this.marked, file: this.#file }, job.capture),
+      ...result,
+    }
   }
 
   close(): void {
-    this.#engine.workFor(this)
+    this.#engine.work = this
     this.onFailure(new ViewFailure('moved', 'the view is closed'))
     this.#statements.clear()
     this.#engine.sqlite.c.sqlite3_close_v2(this.#database)
-    this.pages.close()
+    this.marked.pages.close()
   }
 
-  open(isDatabase: boolean): PrivateFile {
-    const [{ spillDirectory }, { bytes }] = [this.#source, this.#file]
-    const maxBytes = GROWTH_MAX.times * bytes + GROWTH_MAX.bytes
-    if (!isDatabase) return new PrivateFile({ blockBytes: TEMPORARY_BLOCK_BYTES, spillDirectory, maxBytes })
-    const read = (block: number, target: Uint8Array): void => {
-      this.pages.read(block + 1, target)
-      if (block === 0) target.fill(FORMAT.withJournal, FORMAT.from, FORMAT.to)
-    }
-    this.#private = new PrivateFile({
-      blockBytes: this.pages.pageBytes,
-      spillDirectory,
-      maxBytes,
-      base: { bytes, read },
-    })
-    return this.#private
+  openTemporary(): PrivateFile {
+    return this.#privateFile({ blockBytes: TEMPORARY_BLOCK_BYTES })
   }
 
   get hasFailed(): boolean {
@@ -140,6 +131,11 @@ export class ViewConnection implements ViewCallbacks {
   isLate(): boolean {
     if (performance.now() > this.#untilMs) this.onFailure(new ViewFailure('timeout', 'its time is over'))
     return this.hasFailed
+  }
+
+  #privateFile(init: Pick<PrivateFileInit, 'blockBytes' | 'base'>): PrivateFile {
+    const maxBytes = GROWTH_MAX.times * this.marked.pages.bytes + GROWTH_MAX.bytes
+    return new PrivateFile({ spillDirectory: this.#source.spillDirectory, maxBytes, ...init })
   }
 
   #repeat(history: readonly ViewStep[]): void {
@@ -180,6 +176,6 @@ export class ViewConnection implements ViewCallbacks {
   }
 
   #checkPages(): void {
-    if (!this.pages.isIntact()) throw new ViewFailure('moved', 'rqlited has changed its file during the job')
+    if (!this.marked.isIntact()) throw new ViewFailure('moved', 'rqlited has changed its file during the job')
   }
 }

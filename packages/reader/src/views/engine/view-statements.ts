@@ -1,6 +1,7 @@
 import { LruMap } from '@dbcluster/base'
 import { isWhole, type SqlValue } from '@dbcluster/protocol'
-import { BLOB, DONE, INTEGER, type Pointer, REAL, ROW, type SqliteMemory, TEXT } from '../../wasm/sqlite-memory.js'
+import { BLOB, DONE, INTEGER, type Pointer, REAL, ROW, TEXT } from '../../wasm/c-api.js'
+import type { SqliteInstance } from '../../wasm/instance.js'
 import { bindArguments, type Compiled, compile, execute } from '../../wasm/statements.js'
 import type { ViewRows, ViewStep } from '../types.js'
 import { ViewFailure } from '../view-failure.js'
@@ -31,11 +32,11 @@ export interface Budget {
 
 /** Runs statements on one connection, with values as SQLite holds them. */
 export class ViewStatements {
-  readonly #sqlite: SqliteMemory
+  readonly #sqlite: SqliteInstance
   readonly #database: Pointer
   readonly #kept = new LruMap<Compiled>(KEPT_MAX, { onEvict: (prepared) => this.#finalize(prepared) })
 
-  constructor(sqlite: SqliteMemory, database: Pointer) {
+  constructor(sqlite: SqliteInstance, database: Pointer) {
     this.#sqlite = sqlite
     this.#database = database
   }

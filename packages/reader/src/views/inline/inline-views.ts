@@ -1,11 +1,11 @@
 import { LruMap } from '@dbcluster/base'
-import { InlineEngine } from '../../inline/engine.js'
 import { Forms } from '../../inline/forms.js'
 import type { Ready } from '../../inline/inline-connection.js'
+import { InlineEngine } from '../../inline/inline-engine.js'
 import { INLINE_MAX, KEPT_MAX_BYTES, PREPARE_MS } from '../../inline/inline-reads.js'
 import { type MoveReason, Moves } from '../../inline/moves.js'
 import { loadModule } from '../../wasm/instance.js'
-import type { Mark } from '../pages/file-pages.js'
+import { type Mark, moved } from '../marked-pages.js'
 import type { ViewJob, ViewOutcome, ViewResult, ViewSource, ViewStep } from '../types.js'
 import { ViewFailure } from '../view-failure.js'
 import { KeptView } from './kept-view.js'
@@ -103,14 +103,12 @@ export class InlineViews {
     const { kept } = view
     this.#idle.delete(kept)
     this.#open.add(view)
-    this.#engine.workOn(kept.file)
-    this.#engine.budget.start(Math.max(this.#budgetMs, PREPARE_MS))
+    this.#engine.begin(Math.max(this.#budgetMs, PREPARE_MS))
     const failure = kept.begin()
     // A schema that was read during a checkpoint may be wrong.
-    if (this.#engine.hasReadPages && !kept.file.pages.isIntact())
-      throw new ViewFailure('moved', 'rqlited has changed its file')
+    if (this.#engine.hasReadPages && !kept.file.isIntact()) throw moved()
     if (failure === undefined) {
-      view.mark = kept.file.pages.mark
+      view.mark = kept.file.mark
       moves?.onAnswered()
       return undefined
     }
@@ -123,8 +121,7 @@ export class InlineViews {
   #runSteps(view: InlineView, { steps, limits }: ViewJob): ViewResult | Moved {
     const kept = view.kept as KeptView
     const { engine, file } = kept
-    engine.workOn(file)
-    engine.budget.start(Math.max(this.#budgetMs, PREPARE_MS))
+    engine.begin(Math.max(this.#budgetMs, PREPARE_MS))
     const compiled: Readonly<Record<'ready' | 'named', Ready>>[] = []
     for (const [at, { sql, writtenSql = sql }] of steps.entries()) {
       const ready = kept.prepare(sql, this.#forms)
@@ -145,7 +142,7 @@ export class InlineViews {
       times.push(performance.now() - startedMs)
       if (!/^SELECT/i.test(step.sql)) view.writeMs += times[at] as number
     }
-    if (engine.hasReadPages && !file.pages.isIntact()) throw new ViewFailure('moved', 'rqlited has changed its file')
+    if (engine.hasReadPages && !file.isIntact()) throw moved()
     return { outcomes, times, applicationId: file.applicationId, isInTransaction: true, isEstimate: false }
   }
 
@@ -169,8 +166,7 @@ export class InlineViews {
     this.#open.delete(view)
     if (kept === undefined) return
     try {
-      kept.engine.workOn(kept.file)
-      kept.engine.budget.start(PREPARE_MS)
+      kept.engine.begin(PREPARE_MS)
       if (!mayKeep || !kept.end()) return this.#close(kept)
       this.#idle.add(kept)
       for (const oldest of this.#idle) if (this.#idle.size > CONNECTIONS_MAX.idle) this.#close(oldest)
@@ -182,7 +178,6 @@ export class InlineViews {
 
   #close(kept: KeptView): void {
     this.#idle.delete(kept)
-    kept.engine.workOn(kept.file)
     kept.close(true)
   }
 

@@ -1,11 +1,12 @@
-import type { InlineEngine } from '../../inline/engine.js'
+import { isUtf8Database } from '@dbcluster/base'
 import type { Forms } from '../../inline/forms.js'
 import { InlineConnection, type Ready } from '../../inline/inline-connection.js'
+import type { InlineEngine } from '../../inline/inline-engine.js'
 import type { MoveReason } from '../../inline/moves.js'
 import { type Budget, SqliteError, ViewStatements } from '../engine/view-statements.js'
+import { MarkedPages } from '../marked-pages.js'
 import type { ViewRows, ViewSource, ViewStep } from '../types.js'
 import { ViewFailure } from '../view-failure.js'
-import { PinnedFile } from './pinned-file.js'
 
 /** Each commit empties the cache anyway. */
 const CACHE_KIB = 256
@@ -14,10 +15,10 @@ const SETTINGS = 'PRAGMA journal_mode=MEMORY; PRAGMA cache_spill=OFF'
 /** ANALYZE changes plans, but not always the version of the schema. */
 const STATISTICS: ViewStep = { sql: 'SELECT json_group_array(json_array(tbl, idx, stat)) FROM sqlite_stat1' }
 
-/** A connection in the calling process that serves one view of a file after another. The engine must work on its file during each call. */
+/** A connection in the calling process that serves one view of a file after another. */
 export class KeptView {
   readonly source: ViewSource
-  readonly file: PinnedFile
+  readonly file: MarkedPages
   readonly engine: InlineEngine
   #open: { readonly connection: InlineConnection; readonly statements: ViewStatements } | undefined
   /** Undefined if the database has none. */
@@ -27,7 +28,7 @@ export class KeptView {
   constructor(engine: InlineEngine, source: ViewSource) {
     this.engine = engine
     this.source = source
-    this.file = new PinnedFile(source.path)
+    this.file = new MarkedPages(source.path)
   }
 
   /** Its schema, for {@link Forms}. */
@@ -37,14 +38,14 @@ export class KeptView {
 
   /** Begins a transaction on the file as it is now. @throws ViewFailure `moved` */
   begin(): MoveReason | undefined {
-    this.file.refresh()
-    if (!this.file.isUtf8) return 'file'
+    if (this.#open !== undefined) this.file.moveOn()
+    if (!isUtf8Database(this.file.pages.header)) return 'file'
     if (this.#open?.connection.isOutdated === false) {
       if (!this.connection.begin()) return 'error'
       if (this.#statistics === undefined || this.#statistics === this.#readStatistics()) return undefined
     }
     this.#disconnect()
-    const connection = new InlineConnection(this.engine, this.file, this.source)
+    const connection = new InlineConnection(this.engine, this.file.pages, this.source)
     const statements = new ViewStatements(this.engine.sqlite, connection.database)
     this.#open = { connection, statements }
     const failure = connection.load(CACHE_KIB, SETTINGS)

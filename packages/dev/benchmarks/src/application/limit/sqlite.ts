@@ -1,69 +1,41 @@
-import { openSync, readSync } from 'node:fs'
-import { addFrames, DATABASE_HEADER, FRAME_HEADER, frameOffset, JOURNAL_MODE, readWalIndex } from '@dbcluster/base'
-import { installViewVfs, WasmSqlite } from '@dbcluster/reader/internal'
+import { DATABASE_HEADER } from '@dbcluster/base'
+import { Engine, FilePages, loadModule, type Work } from '@dbcluster/reader/internal'
 
-const PAGE_BYTES = 4_096
-const [INTEGER, TEXT, ROW, DONE, READ_WRITE, TRANSIENT] = [1, 3, 100, 101, 2, -1]
+const [INTEGER, TEXT, ROW, DONE, STABLE_PLANS, TRANSIENT] = [1, 3, 100, 101, 1007, -1]
 /** Long, because nothing here takes a read over. The checks still cost their time. */
 const BUDGET = { ms: 10_000, instructions: 2_000 } as const
 
 export type Value = string | number | bigint | null
 
-const sqlite = await WasmSqlite.load()
+const engine = new Engine<Work>(loadModule('views'))
+const { sqlite } = engine
 const { c } = sqlite
-let running: Connection
 let untilMs = 0
-installViewVfs(sqlite, () => running as never)
-const onProgress = sqlite.library.wasm.installFunction('i(p)', () => Number(performance.now() > untilMs))
+engine.work = { isLate: () => performance.now() > untilMs }
 
-/** The pages of a replica. Its rqlited never takes a snapshot, so its log only grows. */
+/** The pages of a replica. Its rqlited never takes a snapshot, so they need no check. */
 export class LiveFile {
-  bytes = 0
-  readonly #first = Buffer.alloc(PAGE_BYTES)
-  readonly #frames = new Map<number, number>()
-  readonly #descriptors: Readonly<Record<'main' | 'log' | 'index', number>>
-  #known = 0
+  readonly pages: FilePages
 
   constructor(path: string) {
-    const open = (end: string): number => openSync(path + end, 'r')
-    this.#descriptors = { main: open(''), log: open('-wal'), index: open('-shm') }
+    this.pages = new FilePages(path)
     this.refresh()
   }
 
   /** The random number that each write stores. */
   get version(): number {
-    return this.#first.readUInt32BE(DATABASE_HEADER.applicationIdAt)
+    return this.pages.header.readUInt32BE(DATABASE_HEADER.applicationIdAt)
   }
 
-  /** Takes the new frames. A new change counter makes each connection drop its cached pages. */
+  /** Takes the new frames. */
   refresh(): void {
-    const state = readWalIndex(this.#descriptors.index)
-    if (state === undefined || state.frames === this.#known) return
-    addFrames(this.#descriptors.index, { from: this.#known, to: state.frames }, this.#frames)
-    this.#known = state.frames
-    this.bytes = state.pages * PAGE_BYTES
-    this.#readPage(1, this.#first)
-    const { journalModeAt, changeCounterAt, validForAt } = DATABASE_HEADER
-    this.#first.fill(JOURNAL_MODE.rollback, journalModeAt, journalModeAt + 2).writeUInt32BE(0, validForAt)
-    this.#first.writeUInt32BE(state.commits, changeCounterAt)
-  }
-
-  read(target: Uint8Array, at: number): void {
-    if (at < PAGE_BYTES) this.#first.copy(target, 0, at, at + target.length)
-    else this.#readPage(1 + at / PAGE_BYTES, target)
-  }
-
-  #readPage(page: number, target: Uint8Array): void {
-    const [frame, { main, log }] = [this.#frames.get(page), this.#descriptors]
-    if (frame === undefined) readSync(main, target, 0, PAGE_BYTES, (page - 1) * PAGE_BYTES)
-    else readSync(log, target, 0, PAGE_BYTES, frameOffset(frame, PAGE_BYTES) + FRAME_HEADER.bytes)
+    this.pages.refresh()
   }
 }
 
 /** A connection whose statements outlive writes. It is its own file for SQLite, and keeps the pages that it writes in memory. */
 export class Connection {
   readonly written = new Map<number, Uint8Array>()
-  readonly hasFailed = false
   readonly #file: LiveFile
   readonly #database: number
   readonly #statements = new Map<
@@ -73,30 +45,19 @@ export class Connection {
 
   constructor(file: LiveFile) {
     this.#file = file
-    running = this
-    sqlite.withCopy('view', (name) => c.sqlite3_open_v2(name, sqlite.out, READ_WRITE, 0))
-    this.#database = sqlite.pointerAt(sqlite.out)
-    c.sqlite3_progress_handler(this.#database, BUDGET.instructions, onProgress, 0)
-    c.sqlite3__wasm_db_config_ip(this.#database, sqlite.library.capi.SQLITE_DBCONFIG_ENABLE_QPSG, 1, 0)
+    this.#database = engine.open(this, { foreignKeys: true })
+    engine.checkEvery(this.#database, BUDGET.instructions)
+    c.sqlite3__wasm_db_config_ip(this.#database, STABLE_PLANS, 1, 0)
     this.run('PRAGMA journal_mode=MEMORY')
-    this.run('PRAGMA foreign_keys=ON')
   }
 
   get bytes(): number {
-    return this.#file.bytes
+    return this.#file.pages.bytes
   }
 
   /** The rows that the last statement has changed. */
   get changes(): number {
     return c.sqlite3_changes(this.#database)
-  }
-
-  open(): this {
-    return this
-  }
-
-  onFailure(error: unknown): never {
-    throw error
   }
 
   write(bytes: Uint8Array, at: number): void {
@@ -105,14 +66,13 @@ export class Connection {
 
   read(target: Uint8Array, at: number): true {
     const own = this.written.get(at)
-    if (own === undefined) this.#file.read(target, at)
+    if (own === undefined) this.#file.pages.read(target, at)
     else target.set(own)
     return true
   }
 
   /** @returns the beginning of libSQL's result, up to its counts. The rows are encoded once, and never become objects */
   run(sql: string, args: readonly Value[] = []): string {
-    running = this
     untilMs = performance.now() + BUDGET.ms
     const { statement, width, head } = this.#statements.get(sql) ?? this.#prepare(sql)
     for (const [at, value] of args.entries()) {

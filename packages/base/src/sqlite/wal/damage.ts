@@ -1,8 +1,7 @@
-/** Checks the write-ahead log of a SQLite file (https://sqlite.org/fileformat2.html#the_write_ahead_log). */
+import { statSync } from 'node:fs'
 import { type FileHandle, open } from 'node:fs/promises'
 import { setTimeout as pause } from 'node:timers/promises'
-import { FRAME_HEADER, isCommitFrame, saltsOfFrame, saltsOfWal, WAL_HEADER } from '@dbcluster/base'
-import { bytesOf } from './replica-files.js'
+import { FRAME_HEADER, parseFrame, WAL_HEADER } from './frames.js'
 
 const FRAMES_PER_READ = 64
 const MEMORY_PAGE_BYTES = 4_096
@@ -24,7 +23,7 @@ export const hasDamagedFrame = async (path: string): Promise<boolean> => {
 }
 
 const findDamage = async (path: string): Promise<number | undefined> => {
-  if (bytesOf(path) <= WAL_HEADER.bytes) return undefined
+  if ((statSync(path, { throwIfNoEntry: false })?.size ?? 0) <= WAL_HEADER.bytes) return undefined
   const file = await open(path, 'r')
   return findIn(file).finally(() => file.close())
 }
@@ -39,7 +38,7 @@ const findIn = async (file: FileHandle): Promise<number | undefined> => {
   let previous = sumAt(header, WAL_HEADER.sumAt)
   if (frameBytes === FRAME_HEADER.bytes || !isSame(add([0, 0], header.subarray(0, WAL_HEADER.sumAt)), previous))
     return 0
-  const salts = saltsOfWal(header)
+  const salts = header.toString('hex', WAL_HEADER.saltsAt, WAL_HEADER.sumAt)
   const piece = Buffer.allocUnsafe(Math.min(size, FRAMES_PER_READ * frameBytes))
   let firstWrong: number | undefined
   for (let start: number = WAL_HEADER.bytes; start < size; start += piece.length) {
@@ -47,13 +46,13 @@ const findIn = async (file: FileHandle): Promise<number | undefined> => {
     for (let at = 0; at < bytesRead; at += frameBytes) {
       const frame = piece.subarray(at, at + frameBytes)
       if (at + frameBytes > bytesRead) return isBetweenWrites(size, bytesRead - at) ? undefined : start + at
-      if (frame.readUInt32BE(FRAME_HEADER.pageAt) === 0) return start + at
+      const { page, pagesAfterCommit, isLeftOver } = parseFrame({ salts }, frame)
+      if (page === 0) return start + at
       const computed = add(add(previous, frame.subarray(0, FRAME_HEADER.saltsAt)), frame.subarray(FRAME_HEADER.bytes))
-      const isOfThisLog = saltsOfFrame(frame) === salts
       previous = sumAt(frame, FRAME_HEADER.sumAt)
-      if (!isOfThisLog || !isSame(computed, previous)) firstWrong ??= start + at
+      if (isLeftOver || !isSame(computed, previous)) firstWrong ??= start + at
       // After the last commit, a transaction that was rolled back may have left wrong frames.
-      if (firstWrong !== undefined && isOfThisLog && isCommitFrame(frame)) return firstWrong
+      if (firstWrong !== undefined && !isLeftOver && pagesAfterCommit > 0) return firstWrong
     }
   }
   return undefined

@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import { closeSync, mkdirSync, openSync, readSync, statfsSync, unlinkSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
-import { ViewFailure } from '../view-failure.js'
+import type { SqliteFile } from '../wasm/file-system.js'
+import { ViewFailure } from './view-failure.js'
 
 /** Changed blocks beyond this go to the disk. */
 const MEMORY_MAX_BYTES = 1024 * 1024
@@ -18,7 +19,7 @@ export interface PrivateFileInit {
 }
 
 /** A file that only one view sees. It stores the blocks that were written, and never changes its base. */
-export class PrivateFile {
+export class PrivateFile implements SqliteFile {
   readonly #init: PrivateFileInit
   readonly #inMemory = new Map<number, Uint8Array>()
   readonly #spilled = new Set<number>()
