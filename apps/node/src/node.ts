@@ -151,7 +151,6 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   const coordinator: Coordinator = createCoordinator({
     ...coordinatorInitOf(config),
     portPairs,
-    createByFiles: true,
     rqliteMajor: binary.major,
   })({
     store,

@@ -8,7 +8,7 @@ test('a node that cannot write its metadata sends its callers to another node, a
     fillDisk()
     // The first request meets the failure, and the second arrives after it.
     for (const name of ['app_a', 'app_b']) {
-      const error = await coordinator.ensure(name).catch((thrown: unknown) => thrown)
+      const error = await coordinator.ask({ kind: 'ensure', name: name }).catch((thrown: unknown) => thrown)
       expect(error).toMatchObject({ code: 'SHUTTING_DOWN', message: expect.not.stringContaining(dataDir) })
     }
   } finally {

@@ -11,21 +11,6 @@ export type {
 export type { PortOffer, PortWish } from './core/host-questions.js'
 export { memoryOf, newestGeneration } from './core/network/consensus/acceptor-memory.js'
 export { admissionWait } from './core/network/roster/admission-wait.js'
-export {
-  type AskResult,
-  type CoordinatorStore,
-  type CoreInit,
-  declineReasonOf,
-  type FoundReplica,
-  type Memory,
-  type RaftSeen,
-  type RaftSight,
-  type RaftVoter,
-  type ReplicaRun,
-  type ReplicaStart,
-  type StepInput,
-  type StoreWrite,
-} from './deprecated.js'
 export type {
   CoordinatorClock,
   CoordinatorComponents,

@@ -144,12 +144,6 @@ test.each<[string, string, (cluster: LocalCluster) => void]>([
   expect(savedAt(cluster, 'NodeA')?.run).toBe(2)
 })
 
-test('in a program with a host of its own, a database is woken for its repair', () => {
-  const cluster = startWith('ABCD', [sleeper(NAME, 'ABC')], { ...CONFIG, createByFiles: false })
-  drain(cluster, 'NodeC')
-  expect([cluster.node('NodeA').all('checkCopy'), savedAt(cluster, 'NodeA')?.run]).toEqual([[], 2])
-})
-
 test('replicas that have reported different content are not copied', () => {
   const contentOf = (digit: string) => ({ content: { lastIndex: 9, hash: digit.repeat(64), madeBy: 'test' } })
   const cluster = startWith('ABCD', [sleeper(NAME, 'ABC', { NodeA: contentOf('1'), NodeB: contentOf('2') })], CONFIG)

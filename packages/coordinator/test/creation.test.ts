@@ -2,7 +2,7 @@ import { MetadataTable } from '@dbcluster/metadata'
 import { LEVEL } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
 import { decreeOf } from './support/decrees.js'
-import { EMBEDDED, EMPTY_MEMORY, INFO, isA, LocalCluster, LocalNode, rosterOf } from './support/local-cluster.js'
+import { EMPTY_MEMORY, INFO, isA, LocalCluster, LocalNode, rosterOf } from './support/local-cluster.js'
 
 const errorOf = (result: unknown): { code: string; message: string; hint?: string } => {
   const { error } = result as { error: { code: string; message: string; hint?: string } }
@@ -10,11 +10,8 @@ const errorOf = (result: unknown): { code: string; message: string; hint?: strin
 }
 
 describe('a creation', () => {
-  test.each([
-    [{}, ['restart', 'restart', 'restart']],
-    [EMBEDDED, ['bootstrap', 'join', 'join']],
-  ])('through any node makes one established database with all its replicas, with %j', (config, kinds) => {
-    const cluster = LocalCluster.of(['NodeA', 'NodeB', 'NodeC'], config)
+  test('through any node makes one established database with all its replicas', () => {
+    const cluster = LocalCluster.of(['NodeA', 'NodeB', 'NodeC'])
     const result = cluster.ensure('NodeB', 'app_users')
     expect(result).toMatchObject({ ok: true, created: true, record: { name: 'app_users', established: true } })
     const clusterIds = [...cluster.nodes.values()].map(({ core }) => core.table.database('app_users')?.decree.clusterId)
@@ -22,7 +19,7 @@ describe('a creation', () => {
     const starts = [...cluster.nodes.values()].flatMap((node) =>
       node.all('startReplica').map(({ start }) => start.kind),
     )
-    expect(starts).toEqual(kinds)
+    expect(starts).toEqual(['restart', 'restart', 'restart'])
     expect(cluster.ensure('NodeC', 'app_users', 'again')).toMatchObject({ ok: true, created: false })
   })
 

@@ -52,7 +52,7 @@ const textOf = (decision: Decision): string => {
 describe('with the promises of a majority, a proposer', () => {
   const chosen = [voteOf(2, 1, true)]
   const reserved = [voteOf(2, 1, false)]
-  const GATHERED = { voters: 1 }
+  const GATHERED = { status: 'stopped' } as const
   const FAILED = { status: 'failed', error: 'no luck' } as const
   const cases: readonly {
     readonly name: string

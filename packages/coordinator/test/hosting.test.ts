@@ -96,50 +96,20 @@ describe('a replica', () => {
     expect(cluster.node('NodeA').all('startReplica')).toHaveLength(0)
   })
 
-  test.each([
-    ['was up before', true],
-    ['never was up', false],
-  ])('that gave up before its cluster was established, and %s, is tried again once it is', (_, wasUp) => {
-    const cluster = LocalCluster.of(['NodeA'])
-    const [records, replicas] = [[recordOf({ established: false })], [replicaOf()]]
-    const node = cluster.add('NodeB', { ...EMPTY_MEMORY, roster, records, replicas })
-    const { name, clusterId } = replicaOf()
-    cluster.run()
-    if (wasUp) node.dispatch({ type: 'replicaReady', name, clusterId })
-    node.dispatch({ type: 'replicaFailed', name, clusterId, error: 'rqlited: no luck' })
-    cluster.pass(3_000)
-    expect(node.all('startReplica')).toHaveLength(1)
-    const message = { type: 'METADATA_UPDATE' as const, records: [recordOf()] }
-    node.dispatch({ type: 'messageReceived', from: 'NodeA', message })
-    cluster.pass(3_000)
-    expect(node.all('startReplica').map(({ start }) => start.kind)).toEqual(['restart', 'restart'])
+  test('whose cluster nobody establishes is ended by its own node', () => {
+    const cluster = new LocalCluster()
+    const entry = { name: 'app_users', generation: 1, promised: ballotOf(1), deleted: false }
+    const accepted = { ballot: ballotOf(1), decree, established: false }
+    const node = cluster.add('NodeA', {
+      roster,
+      acceptors: [{ ...entry, accepted }],
+      records: [recordOf({ established: false })],
+      replicas: [{ ...replicaOf(), run: 0, asleep: true }],
+    })
+    cluster.pass(20_000)
+    expect(node.all('removeReplica')).toHaveLength(1)
+    expect(node.core.table.database('app_users')).toMatchObject({ deleted: true, established: false })
   })
-
-  test.each(['is ended by its own node', 'is ended also when its directory is lost'])(
-    'whose cluster nobody establishes %s',
-    (how) => {
-      const cluster = new LocalCluster()
-      cluster.rqlited = 'hangs'
-      const entry = { name: 'app_users', generation: 1, promised: ballotOf(1), deleted: false }
-      const accepted = { ballot: ballotOf(1), decree, established: false }
-      const node = cluster.add('NodeA', {
-        roster,
-        acceptors: [{ ...entry, accepted }],
-        records: [recordOf({ established: false })],
-        replicas: [replicaOf()],
-      })
-      cluster.run()
-      const { name, clusterId } = replicaOf()
-      if (how.includes('lost')) node.dispatch({ type: 'replicaLost', name, clusterId, reason: 'no Raft state' })
-      // A cluster that cannot gather is ended sooner.
-      const halfMs = how.includes('lost') ? 2_000 : 10_000
-      cluster.pass(halfMs)
-      expect(node.all('removeReplica')).toHaveLength(0)
-      cluster.pass(halfMs)
-      expect(node.all('removeReplica')).toHaveLength(1)
-      expect(node.core.table.database('app_users')).toMatchObject({ deleted: true, established: false })
-    },
-  )
 })
 
 describe('offered ports', () => {

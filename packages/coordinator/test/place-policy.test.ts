@@ -50,7 +50,7 @@ test.each([
   [3, 100, 2],
   [100, 100, 100],
 ])('of %i places for %i replicas, %i are for applications', (maxAwake, maxDatabases, ordinary) => {
-  expect(limitsOf({ maxAwake, maxDatabases })).toMatchObject({ max: maxAwake, ordinary })
+  expect(limitsOf({ wakesAtOnce: 4, maxAwake, maxDatabases })).toMatchObject({ max: maxAwake, ordinary })
 })
 
 describe('of three places, a free one goes to', () => {

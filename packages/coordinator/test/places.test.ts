@@ -1,7 +1,7 @@
 import type { DatabaseRecord } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
 import { refusalToStayAwake } from '../src/core/database/place-shortage.js'
-import { EMBEDDED, EMPTY_MEMORY, LocalCluster, type LocalNode, rosterOf } from './support/local-cluster.js'
+import { EMPTY_MEMORY, LocalCluster, type LocalNode, rosterOf } from './support/local-cluster.js'
 
 const NODE = 'NodeA'
 
@@ -55,85 +55,6 @@ describe('a creation without a free place', () => {
     cluster.pass(11_000)
     expect([node.answers.get('app_new'), started(node)]).toMatchObject([{ ok: true }, ['app_old']])
   })
-
-  test('by bootstrapping fails at its time limit, and names max_awake', () => {
-    const { cluster, node } = start(1, ['app_old', 'app_new'], EMBEDDED)
-    cluster.pass(9_000)
-    expect(node.answers.has('app_new')).toBe(false)
-    cluster.pass(2_000)
-    expect(node.answers.get('app_new')).toMatchObject({
-      error: { code: 'CREATION_FAILED', message: expect.stringContaining('database.max_awake: 1') },
-    })
-  })
-
-  test('by bootstrapping that is repeated at once waits again, and does not get the error of the first request', () => {
-    const { cluster, node } = start(1, ['app_old', 'app_new'], EMBEDDED)
-    cluster.pass(9_000)
-    cluster.hold = ({ message }) => message.type === 'DATABASE_CREATE_RESPONSE'
-    cluster.pass(1_100)
-    expect(node.answers.get('app_new')).toMatchObject({ error: { code: 'CREATION_FAILED' } })
-    cluster.ensure(NODE, 'app_new', 'again')
-    cluster.hold = () => false
-    for (const letter of cluster.held) cluster.deliver(letter)
-    letSleep(node, 'app_old')
-    cluster.pass(5_000)
-    expect(node.answers.get('again')).toMatchObject({ ok: true })
-  })
-})
-
-describe('the replicas of a database that is bootstrapped', () => {
-  const NODES = ['NodeA', 'NodeB', 'NodeC']
-  const startThree = (config = {}, ofFirst = config): LocalCluster => {
-    const cluster = new LocalCluster()
-    for (const peerId of NODES)
-      cluster.add(
-        peerId,
-        { ...EMPTY_MEMORY, roster: rosterOf(NODES) },
-        { ...EMBEDDED, ...(peerId === NODE ? ofFirst : config) },
-      )
-    cluster.pass(5_000)
-    cluster.hold = ({ from, message }) => from === NODE && JSON.stringify(message).includes('"starting"')
-    cluster.node(NODE).rqlited = 'hangs'
-    cluster.ensure(NODE, 'app_new')
-    return cluster
-  }
-
-  test('join only when they know that the first one has a place', () => {
-    const cluster = startThree()
-    expect(NODES.map((peerId) => started(cluster.node(peerId)))).toEqual([['app_new'], [], []])
-    for (const letter of cluster.held) cluster.deliver(letter)
-    expect(NODES.map((peerId) => started(cluster.node(peerId)))).toEqual([['app_new'], ['app_new'], ['app_new']])
-  })
-
-  test('keep their places after a slow creation, although the last ones have not reported yet', () => {
-    const cluster = startThree({ maxAwake: 3, creationTimeoutMs: 60_000 })
-    for (const node of cluster.nodes.values()) node.rqlited = 'hangs'
-    cluster.hold = () => false
-    for (const letter of cluster.held) cluster.deliver(letter)
-    for (const name of ['app_second', 'app_third']) cluster.ensure(NODE, name, name)
-    cluster.pass(9_000)
-    const first = cluster.node(NODE)
-    const about = { name: 'app_new', clusterId: first.core.table.database('app_new')?.decree.clusterId ?? '' }
-    first.dispatch({ type: 'replicaReady', ...about })
-    first.dispatch({ type: 'replicaGathered', ...about, voters: 3 })
-    cluster.pass(1_000)
-    expect(first.answers.get('ask-1')).toMatchObject({ ok: true })
-    expect(first.all('closeGate')).toEqual([])
-  })
-
-  test.each(['drop', 'restart'] as const)(
-    'give their places back soon after a %s of a first node without a place',
-    (fault) => {
-      const config = { creationTimeoutMs: 60_000 }
-      const cluster = startThree(config, { ...config, maxAwake: 0 })
-      const used = (): readonly number[] => NODES.slice(1).map((id) => cluster.node(id).core.parts.places.counts.used)
-      expect(used()).toEqual([1, 1])
-      cluster.hold = () => false
-      cluster[fault](NODE)
-      cluster.pass(7_000)
-      expect(used()).toEqual([0, 0])
-    },
-  )
 })
 
 test('a wake that waits says why, and is dropped when no query waits any more', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import type { OperatorRequest } from '../src/core/caller-requests.js'
-import { EMBEDDED, isA, isJoin, type LocalCluster } from './support/local-cluster.js'
+import { isA, isJoin, type LocalCluster } from './support/local-cluster.js'
 import {
   NAME,
   PEERS,
@@ -268,27 +268,22 @@ describe('a replica that knows no leader', () => {
       .map(({ start }) => start)
 
   // The others may not know the first address of a replica that was created without ports.
-  test.each([
-    [6_000, {}],
-    [60_000, EMBEDDED],
-  ])(
-    'though the others serve is left alone for %i ms with %j, and then joins them again until it sees one',
-    (aloneMs, config) => {
-      const cluster = start(PEERS, config)
-      raftOf(cluster).blind.add('NodeC')
-      cluster.pass(aloneMs - 1_000)
-      expect(starts(cluster)).toEqual([])
-      cluster.pass(4_000)
-      const addresses = expect.arrayContaining([expect.stringMatching(/^h:\d+$/)])
-      expect(starts(cluster)).toEqual([{ kind: 'rejoin', addresses, voters: expect.any(Array) }])
-      cluster.pass(aloneMs + 2_000)
-      expect(starts(cluster)).toHaveLength(2)
-      raftOf(cluster).blind.clear()
-      cluster.pass(120_000)
-      expect(starts(cluster)).toHaveLength(2)
-      expect(raftOf(cluster).history).toEqual([])
-    },
-  )
+  test('though the others serve is left alone for 6 s, and then joins them again until it sees one', () => {
+    const aloneMs = 6_000
+    const cluster = start()
+    raftOf(cluster).blind.add('NodeC')
+    cluster.pass(aloneMs - 1_000)
+    expect(starts(cluster)).toEqual([])
+    cluster.pass(4_000)
+    const addresses = expect.arrayContaining([expect.stringMatching(/^h:\d+$/)])
+    expect(starts(cluster)).toEqual([{ kind: 'rejoin', addresses, voters: expect.any(Array) }])
+    cluster.pass(aloneMs + 2_000)
+    expect(starts(cluster)).toHaveLength(2)
+    raftOf(cluster).blind.clear()
+    cluster.pass(120_000)
+    expect(starts(cluster)).toHaveLength(2)
+    expect(raftOf(cluster).history).toEqual([])
+  })
 
   test('and that the record has struck off does not join again, though it may not go yet (I5)', () => {
     const cluster = start()

@@ -1,13 +1,10 @@
 import { describe, expect, test } from '@jest/globals'
-import { EMBEDDED, isA, LocalCluster, rosterOf } from './support/local-cluster.js'
+import { isA, LocalCluster, rosterOf } from './support/local-cluster.js'
 
 const SEED = '5eed'.repeat(8)
 /** Of a file that comes after that. */
 const THIRD = 'f11e'.repeat(8)
 const NAMES = ['NodeA', 'NodeB', 'NodeC', 'NodeD']
-
-/** What an rqlited says that runs alone. */
-const LEADERLESS = { raftId: '', isLeader: false, lastLogIndex: 1, lastLogTerm: 1, commitIndex: 0, voters: [] }
 
 const seed = (cluster: LocalCluster, peerId: string, id = SEED) => {
   cluster
@@ -187,48 +184,6 @@ describe('a file for a database that lives', () => {
       ['NodeC', THIRD, 3],
     ] as const)
       expect(cluster.node(peerId).answers.get(id)).toMatchObject({ ok: true, record: { decree: { generation } } })
-  })
-
-  test.each([
-    ['the first is still being removed', 'early'],
-    ['the second has yet to take its name', 'late'],
-    ['the second lost its majority before it served', 'lost'],
-  ])('lives until the next one is bootstrapped, also where %s', (_, comes) => {
-    const cluster = LocalCluster.of(NAMES.slice(0, 3), EMBEDDED)
-    const nodes = [...cluster.nodes.values()]
-    cluster.ensure('NodeA', 'app_users')
-    for (const node of nodes) node.keeps.add('app_users')
-    const second = seed(cluster, 'NodeB')
-    expect(second).toMatchObject({ ok: true, record: { decree: { generation: 2 } } })
-    if (comes === 'early') expect(seed(cluster, 'NodeC', THIRD)).toBeUndefined()
-    const removed = nodes.flatMap((node) => node.all('removeReplica'))
-    expect(removed.map(({ name, ended }) => [name, ended])).toEqual(nodes.map(() => ['app_users', 1]))
-
-    // The first has gone everywhere: the second gets its name.
-    for (const node of nodes) {
-      const [question] = node.all('removeReplica')
-      if (question === undefined) throw new Error('nothing was removed')
-      node.keeps.clear()
-      node.rqlited = 'hangs'
-      node.dispatch({ type: 'answered', question })
-    }
-    cluster.run()
-    // Until the second serves, its directory may have the name that the third needs.
-    for (const node of nodes) node.rqlited = 'works'
-    if (comes !== 'early') expect(seed(cluster, 'NodeC', THIRD)).toBeUndefined()
-    for (const node of nodes) expect(node.all('startReplica').at(-1)).toMatchObject({ name: 'app_users' })
-    for (const node of nodes) {
-      const { name = '', decree } = node.all('startReplica').at(-1) ?? {}
-      const about = { name, clusterId: decree?.clusterId ?? '' }
-      const question = { type: 'lookAtRaft', ...about, run: 1, prove: false } as const
-      if (comes === 'lost') node.dispatch({ type: 'answered', question, answer: LEADERLESS })
-      else node.dispatch({ type: 'replicaReady', ...about, recovery: 0 })
-    }
-    cluster.run()
-    expect(cluster.node('NodeC').answers.get(THIRD)).toMatchObject({
-      ok: true,
-      record: { decree: { generation: 3 } },
-    })
   })
 
   test('is reported as imported only once that is certain, else as an unknown outcome', () => {

@@ -30,7 +30,6 @@ export type {
   RqliteStatement,
   SnapshotOptions,
 } from './client/types.js'
-export { mustInline, type RecoveryPeer } from './deprecated.js'
 export { Elections, type ElectionsComponents, type ElectionsInit } from './elections/elections.js'
 export type { Leadership } from './elections/leadership.js'
 export type {
@@ -84,7 +83,7 @@ export type { ProcessExit, ProcessHost, ProcessIdentity, RunningProcess, SpawnCo
 export { hasRaftState, type RaftStateOnDisk, raftStateOf, readMember } from './process/raft-state.js'
 export type { ReplicaProcess, ReplicaProcessState } from './process/replica-process.js'
 export { createSpawnerHost, type SpawnerHost, type SpawnerHostInit } from './process/spawner/create-spawner-host.js'
-export { type SpawnerChannel, serveSpawner } from './process/spawner/serve-spawner.js'
+export { serveSpawner } from './process/spawner/serve-spawner.js'
 export { DEFAULT_RESTART_POLICY, type ReplicaPhase, type RestartPolicy } from './process/supervisor-machine.js'
 export { type Proof, ReplicaProof } from './proof/replica-proof.js'
 export type { RaftCertificates, RaftHistory } from './security/raft-authority.js'

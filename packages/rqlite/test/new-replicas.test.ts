@@ -1,4 +1,5 @@
 import { mkdir, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises'
+import { request } from 'node:https'
 import { join } from 'node:path'
 import { afterEach, expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
@@ -66,6 +67,27 @@ test.each([
     // rqlited changes this file in place, so neither the database nor a way back may share it.
     expect((await stat(join(directoryOf(test), 'rqlite/rsnapshots/1-1-0.db'))).nlink).toBe(1)
   }
+})
+
+test('a replica refuses a large file from a sender without a certificate', async () => {
+  const [one, two] = (await hostsOf(2)) as [TestHost, TestHost]
+  const { assignment } = two
+  const decree = { ...two.decree, seed: SEED, replicas: [one.assignment, assignment] }
+  two.host.newReplicas.write({ name: NAME, decree, assignment, voters: [], isChecked: true }).catch(() => undefined)
+  await eventually('it listens', () => two.host.dial('127.0.0.1', assignment.raftPort))
+  const refused = new Promise((resolve) => {
+    const options = { host: '127.0.0.1', port: assignment.raftPort, method: 'PUT', rejectUnauthorized: false }
+    request(options, ({ statusCode }) => resolve(statusCode))
+      .once('error', ({ message }) => resolve(message))
+      .end('rows of a stranger')
+  })
+  expect(await refused).toMatch(/certificate required|hang up|reset/)
+})
+
+test('without its file no database begins, not even an empty one', async () => {
+  const [one] = await hostsOf(1)
+  await expect(writeAll([one], { seed: SEED, isChecked: false })).rejects.toThrow(`there is no seed ${SEED}`)
+  expect(await one.host.stopRecord(NAME)).toBeUndefined()
 })
 
 test('a truncated replica is not the source of a copy', async () => {

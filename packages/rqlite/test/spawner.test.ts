@@ -1,4 +1,3 @@
-import { fork } from 'node:child_process'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { getPriority, tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -125,22 +124,6 @@ describe('a spawner', () => {
     expect(await host.find(running, 'sleep 180')).toMatchObject({ pid: running.pid })
     await rm(nextNode())
     await eventually('both are gone', () => !isAlive(running.pid) && !isAlive(pid))
-  })
-
-  test('understands a node of release 0.1.0', async () => {
-    const spawner = fork(program, [nextNode()], { execArgv: [] })
-    const replies: unknown[] = []
-    spawner.on('message', (reply) => replies.push(reply))
-    const command = { path: '/bin/sleep', args: ['60'], environment: {}, logFile: join(directory, 'log') }
-    spawner.send({ type: 'spawn', id: 7, command })
-    await eventually('it has started the process', () => replies.length === 1)
-    spawner.send({ type: 'signal', id: 7, name: 'SIGTERM' })
-    await eventually('it has reported the exit', () => replies.length === 2)
-    spawner.disconnect()
-    expect(replies).toMatchObject([
-      { type: 'spawned', id: 7, pid: expect.any(Number) },
-      { type: 'exited', id: 7, signal: 'SIGTERM' },
-    ])
   })
 
   test('ends with its host when it has no processes', async () => {

@@ -8,11 +8,12 @@ import { createNetPortProbe, createPortAllocator } from '@dbcluster/ports'
 import { DbClusterError, errorTraits, type Logger, toDbClusterError } from '@dbcluster/protocol'
 import { QueryGates } from '@dbcluster/query'
 import {
+  createNodeProcessHost,
   createReplicaHost,
   createReplicaSecurity,
   describeRqlited,
   findRqlited,
-  type ReplicaHost,
+  type ReplicaHostWithLogs,
   type RqliteClient,
   type RqliteResult,
 } from '@dbcluster/rqlite'
@@ -25,7 +26,7 @@ export interface LocalNode {
   readonly peerId: string
   readonly dataDir: string
   readonly coordinator: Coordinator
-  readonly replicas: ReplicaHost
+  readonly replicas: ReplicaHostWithLogs
   /** Writes a SQLite file that a database may begin from. @returns its id */
   writeSeed(content: Uint8Array): Promise<string>
   /** From now on, the metadata store refuses each write. */
@@ -53,6 +54,7 @@ const FIRST_PORT = 10_000
 const LAST_PORT = 30_000
 
 const nothing = (): void => undefined
+const unknown = async (): Promise<undefined> => undefined
 const SILENT: Logger = { error: nothing, warn: nothing, info: nothing, debug: nothing, child: () => SILENT }
 
 /** @param config for all coordinators */
@@ -88,6 +90,12 @@ export const createLocalNetwork = async (config: Partial<CoordinatorInit> = {}):
       logger: SILENT,
       ports,
       security: createReplicaSecurity({ derive }),
+      processes: createNodeProcessHost(),
+      releaseFile: unknown,
+      beforeVotersChange: unknown,
+      pace: () => ({ turn: unknown }),
+      fetchFile: async (from, request) =>
+        running.get(from)?.replicas.newReplicas.serveFile(request) ?? Promise.reject(new Error(`${from} is down`)),
     })
     const store = createMemoryStore(disk)
     // `run` wakes no database, and would wait for ever for the leader of a sleeping one.
@@ -97,7 +105,9 @@ export const createLocalNetwork = async (config: Partial<CoordinatorInit> = {}):
       ports: portSource(ports, '127.0.0.1'),
       replicas,
       gates: new QueryGates(replicas),
-      clock: systemClock,
+      clock: { ...systemClock, wallMs: Date.now, reachedMs: Date.now },
+      ...{ hashContent: unknown, hashAt: unknown, endLeases: unknown },
+      ...{ onStoreFailed: nothing, onDiskIsOld: nothing, onLevelRose: nothing, onNetworkIsNewer: nothing },
       logger: { ...SILENT, warn: (message) => warnings.push(message) },
       randomHex,
       incarnation: disk.incarnation,

@@ -1,4 +1,4 @@
-/** What the embedding node may change; every duration in milliseconds. */
+/** Every duration is in milliseconds. */
 const DEFAULTS = {
   /** Replicas of each database created through this node. */
   replicationFactor: 3,
@@ -27,7 +27,7 @@ const DEFAULTS = {
   gatherMs: 6_000,
   /** How long ports stay leased for an offer that is not taken. Shorter than the port source's own limit. */
   offerMs: 20_000,
-  /** How long a replica of a cluster that is not established may run, before this node ends the creation. It outlasts `creationTimeoutMs`. */
+  /** How long a replica of a cluster that is not established may wait, before this node ends the creation. It outlasts `creationTimeoutMs`. */
   abandonMs: 15_000,
   /** How often one peer's digests are compared with ours. */
   antiEntropyMs: 5_000,
@@ -52,21 +52,19 @@ const DEFAULTS = {
   repairLookMs: 3_000,
   /** How often admission and lost messages are tried again. */
   retryMs: 500,
+  /** The names of the nodes that found the network together. With none, `started.founder` founds it alone. */
+  founders: [] as readonly string[],
+  /** How many replicas start at the same time, and how many fall asleep. At least 2. */
+  wakesAtOnce: 4,
 }
 
 /** Settings of a coordinator. */
 export type CoordinatorConfig = Readonly<typeof DEFAULTS> & {
   /** Major version of this node's rqlited; fixed in the record of a database at its creation. */
   readonly rqliteMajor: number
-  /** The names of the nodes that found the network together. With none, `started.founder` founds it alone. @default none @internal */
-  readonly founders?: readonly string[]
-  /** Whether the hosts of all nodes can write and fetch the files of replicas. @default false @internal */
-  readonly createByFiles?: boolean
-  /** How many replicas start at the same time, and how many fall asleep. At least 2. @default 4 @internal */
-  readonly wakesAtOnce?: number
 }
 
-/** What the embedding node sets. */
+/** The settings that a node gives; the others have defaults. */
 export type CoordinatorInit = Partial<CoordinatorConfig> & Pick<CoordinatorConfig, 'rqliteMajor'>
 
 /**

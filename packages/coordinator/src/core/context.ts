@@ -130,7 +130,7 @@ export abstract class CoreContext {
 
   /** @internal The names in `discovery.founders`. */
   get founders(): readonly string[] {
-    return this.config.founders ?? []
+    return this.config.founders
   }
 
   get members(): readonly RosterMember[] {

@@ -33,11 +33,6 @@ export class CoordinatorCore extends CoreContext {
     this.#receivers = { context: this, ...this.parts }
   }
 
-  /** @deprecated Use `stagger`. */
-  get turn(): number {
-    return this.stagger
-  }
-
   /** What is known of the replica of a database here. */
   ownReplica(name: string): OwnReplica {
     return ownReplica(this.#receivers, name)

@@ -275,8 +275,6 @@ const EVENTS: { readonly [T in CoordinatorEvent['type']]: EventHandler<T> } = {
     handle(receivers, askId, request)
   },
   replicaReady: ({ replicas }, event) => replicas.update(event, (pass) => onReady(pass, event.recovery)),
-  replicaGathered: ({ replicas }, event) =>
-    replicas.update(event, (pass) => pass.report({ status: 'active', voters: event.voters })),
   replicaFailed: ({ replicas }, event) => replicas.update(event, (pass) => onFailed(pass, event)),
   replicaLost: ({ replicas }, event) => replicas.update(event, (pass) => lose(pass, event.reason)),
   replicaDamaged: ({ replicas }, event) => replicas.update(event, (pass) => onStartRefused(pass, event.damage)),

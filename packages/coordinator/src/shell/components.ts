@@ -39,8 +39,8 @@ export interface PortSource {
   release(leaseKey: string): void
   /** Reserves the ports for this database's replica. @throws DbClusterError `CONFLICT` if another replica has them */
   keep(name: string, ports: PortOffer): void
-  /** Frees the ports of a sleeping replica. Other replicas get these ports last. Required if `portPairs` is set. */
-  rest?(name: string, ports: PortOffer): void
+  /** Frees the ports of a sleeping replica. Other replicas get these ports last. */
+  rest(name: string, ports: PortOffer): void
 }
 
 /** The gates of this node's replicas. Every operation passes the gate of its replica, and waits while that is closed. */
@@ -54,10 +54,10 @@ export interface QueryGates {
   /** Opens the gate, and lets waiting queries pass. `woke`: the database was asleep. */
   open(name: string, passed: { readonly woke: boolean }): void
   /**
-   * Holds new operations, and does the work when those in progress have ended. @default the work is done at once
+   * Holds new operations, and does the work when those in progress have ended.
    * @throws DbClusterError `CONFLICT` if they do not end soon
    */
-  whenQuiet?(name: string, work: () => PromiseLike<void>): PromiseLike<void>
+  whenQuiet(name: string, work: () => PromiseLike<void>): PromiseLike<void>
   /** Calls the listener when the first query waits at a gate, and periodically while any query waits. */
   onHeld(listener: (name: string) => void): () => void
 }
@@ -65,8 +65,7 @@ export interface QueryGates {
 /** Runs the rqlited processes. `HostQuestions` in the core documents the requests and their answers. */
 export interface ReplicaHost {
   start(request: Omit<EffectOf<'startReplica'>, 'type'>, tell: (news: ReplicaNews) => void): void
-  /** Required with `createByFiles`. */
-  readonly newReplicas?: {
+  readonly newReplicas: {
     write(replica: EffectOf<'writeReplica'>): PromiseLike<StopRecord>
     rename(replica: EffectOf<'renameReplica'>): PromiseLike<void>
     readonly copies: {
@@ -74,26 +73,25 @@ export interface ReplicaHost {
       fetch(replica: EffectOf<'fetchCopy'>): PromiseLike<true>
     }
   }
-  /** @default no replica is verified @internal */
-  readonly integrity?: {
+  readonly integrity: {
     verify(
       replica: Pick<EffectOf<'verifyReplica'>, 'name' | 'stopped'> & { readonly takesSnapshot: boolean },
     ): PromiseLike<Verified | undefined>
   }
-  /** Ends the process of a replica, and keeps its directory. @default it runs until it is removed @internal */
-  halt?(name: string): PromiseLike<void>
+  /** Ends the process of a replica, and keeps its directory. */
+  halt(name: string): PromiseLike<void>
   /** Removes the replica, and frees its ports. */
   remove(name: string, why: Omit<EffectOf<'removeReplica'>, 'type' | 'name'>): PromiseLike<void>
   view(name: string, mayLag?: boolean): PromiseLike<RaftSeen | undefined>
-  /** Resolves when a replica no longer rests. @default at once @internal */
-  untilActive?(name: string): PromiseLike<void>
+  /** Resolves when a replica no longer rests. */
+  untilActive(name: string): PromiseLike<void>
   /** Like `view`, but a read through Raft proves that the configuration is committed. */
   proveVoters(name: string): PromiseLike<RaftSeen | undefined>
   sleep(name: string, about: { readonly run: number; readonly lastIndex: number }): PromiseLike<StopRecord | undefined>
   removeVoter(name: string, raftId: string): PromiseLike<void>
   dial(host: string, raftPort: number, name?: string): PromiseLike<boolean>
-  /** Whether the newest snapshot lists the replica's voters. @default false */
-  hasVotersInSnapshot?(name: string): PromiseLike<boolean>
+  /** Whether the newest snapshot lists the replica's voters. */
+  hasVotersInSnapshot(name: string): PromiseLike<boolean>
   shortenLog(name: string): PromiseLike<void>
   inspect(except?: readonly string[]): PromiseLike<readonly FoundReplica[]>
 }
@@ -101,10 +99,10 @@ export interface ReplicaHost {
 /** The clocks and timers of a coordinator. */
 export interface CoordinatorClock {
   nowMs(): number
-  /** Milliseconds since 1970. @default Date.now */
-  wallMs?(): number
-  /** The time that the clocks of a majority have reached; 0 if that is unknown. @default `wallMs` @internal */
-  reachedMs?(): number
+  /** Milliseconds since 1970. */
+  wallMs(): number
+  /** The time that the clocks of a majority have reached; 0 if that is unknown. */
+  reachedMs(): number
   /** Calls back once after the delay. The returned function cancels the call. */
   callAfter(delayMs: number, callback: () => void): () => void
 }
@@ -117,12 +115,12 @@ export interface CoordinatorComponents {
   readonly ports: PortSource
   readonly replicas: ReplicaHost
   readonly gates: QueryGates
-  /** Hashes the content of a sleeping replica; undefined if it wakes meanwhile. @default replicas are not compared */
-  readonly hashContent?: (name: string) => PromiseLike<ContentHash | undefined>
-  /** Hashes an awake replica at a committed entry. @default awake replicas are not compared @internal */
-  readonly hashAt?: (name: string, at: LogPosition) => PromiseLike<HostAnswer<'hashContent'>['answer']>
-  /** Ends the read leases of all nodes on a sleeping database. @default no replica is copied @internal */
-  readonly endLeases?: (database: EffectOf<'endLeases'>) => PromiseLike<true | undefined>
+  /** Hashes the content of a sleeping replica; undefined if it wakes meanwhile. */
+  readonly hashContent: (name: string) => PromiseLike<ContentHash | undefined>
+  /** Hashes an awake replica at a committed entry. */
+  readonly hashAt: (name: string, at: LogPosition) => PromiseLike<HostAnswer<'hashContent'>['answer']>
+  /** Ends the read leases of all nodes on a sleeping database. */
+  readonly endLeases: (database: EffectOf<'endLeases'>) => PromiseLike<true | undefined>
   readonly clock: CoordinatorClock
   readonly logger: Logger
   /** Unguessable hex characters, two for each byte. */
@@ -131,12 +129,12 @@ export interface CoordinatorComponents {
   readonly incarnation: string
   /** What this node publishes about itself. */
   describeSelf(): NodeInfo
-  /** Called when the store refused a write. The coordinator then stops working; a new one continues from what is on disk. @default does nothing */
-  readonly onStoreFailed?: (error: DbClusterError) => void
-  /** Called when this machine runs on an older copy of its disk: the node must start again with an empty store. @default does nothing */
-  readonly onDiskIsOld?: () => void
-  /** Called when the level of the network has risen and the store holds it. @default does nothing */
-  readonly onLevelRose?: (level: number) => void
-  /** Called when the network is at a level that this node does not know: the node must stop. @default does nothing */
-  readonly onNetworkIsNewer?: (error: DbClusterError) => void
+  /** Called when the store refused a write. The coordinator then stops working; a new one continues from what is on disk. */
+  readonly onStoreFailed: (error: DbClusterError) => void
+  /** Called when this machine runs on an older copy of its disk: the node must start again with an empty store. */
+  readonly onDiskIsOld: () => void
+  /** Called when the level of the network has risen and the store holds it. */
+  readonly onLevelRose: (level: number) => void
+  /** Called when the network is at a level that this node does not know: the node must stop. */
+  readonly onNetworkIsNewer: (error: DbClusterError) => void
 }

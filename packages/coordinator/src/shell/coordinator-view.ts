@@ -13,11 +13,10 @@ import { type AdmissionWait, admissionWait } from '../core/network/roster/admiss
 import type { PlaceCounts } from '../core/places/places.js'
 import type { OwnReplica } from '../core/replica/awake-because.js'
 import { certainStop, type SleepQuestion, voteOnSleep } from '../core/replica/sleep-proofs.js'
-import { DeprecatedMethods } from '../deprecated.js'
 import { isStopping } from './interrupted.js'
 
 /** What a coordinator knows now. Nothing here changes its state, and a coordinator that does not run knows nothing. */
-export abstract class CoordinatorView extends DeprecatedMethods {
+export abstract class CoordinatorView {
   /** @internal */
   protected core: CoordinatorCore | undefined
 

@@ -195,7 +195,7 @@ export class Coordinator extends CoordinatorView {
     const core = this.core
     if (core === undefined) return
     const { clock, randomHex } = this.#components
-    const times = { nowMs: clock.nowMs(), wallMs: clock.wallMs?.() ?? Date.now(), reachedMs: clock.reachedMs?.() }
+    const times = { nowMs: clock.nowMs(), wallMs: clock.wallMs(), reachedMs: clock.reachedMs() }
     this.#performer.perform(core.step(event, { entropy: randomHex(16), ...times }))
     this.#cancelTimer()
     const delayMs = Math.max(1, core.nextMs - clock.nowMs())
@@ -207,6 +207,6 @@ export class Coordinator extends CoordinatorView {
     this.#hasStoreFailed = true
     // The store's error is for the operator. A caller can go on at another node.
     this.#refuseCallers()
-    this.#components.onStoreFailed?.(toDbClusterError(error))
+    this.#components.onStoreFailed(toDbClusterError(error))
   }
 }

@@ -32,7 +32,7 @@ export interface EffectSinks {
  * come after a write wait for that: no promise leaves this node before it is on disk.
  */
 export class EffectPerformer {
-  readonly #components: Required<PerformerComponents>
+  readonly #components: PerformerComponents
   readonly #sinks: EffectSinks
   readonly #answers: Answers
   #queue: CoordinatorEffect[] = []
@@ -42,30 +42,7 @@ export class EffectPerformer {
   #closed = false
 
   constructor(components: PerformerComponents, sinks: EffectSinks) {
-    const {
-      store,
-      ports,
-      gates,
-      replicas,
-      logger,
-      hashContent = async () => undefined,
-      hashAt = async () => undefined,
-      endLeases = async () => undefined,
-    } = components
-    const { onDiskIsOld = ignore, onLevelRose = ignore, onNetworkIsNewer = ignore } = components
-    this.#components = {
-      store,
-      ports,
-      gates,
-      replicas,
-      logger,
-      hashContent,
-      hashAt,
-      endLeases,
-      onDiskIsOld,
-      onLevelRose,
-      onNetworkIsNewer,
-    }
+    this.#components = components
     this.#sinks = sinks
     this.#answers = answersOf(this.#components)
   }
@@ -140,7 +117,7 @@ export class EffectPerformer {
       case 'releasePorts':
         return ports.release(effect.leaseKey)
       case 'restPorts':
-        return ports.rest?.(effect.name, effect.ports)
+        return ports.rest(effect.name, effect.ports)
       case 'startReplica':
         return this.#startReplica(effect)
       case 'diskIsOld':
@@ -191,8 +168,6 @@ export class EffectPerformer {
   }
 }
 
-const ignore = (): void => undefined
-
 /** How this machine answers each question: at once, or later. */
 type Answers = {
   readonly [T in HostQuestion['type']]: (
@@ -200,22 +175,15 @@ type Answers = {
   ) => HostAnswer<T>['answer'] | PromiseLike<HostAnswer<T>['answer']>
 }
 
-const answersOf = ({
-  gates,
-  ports,
-  replicas,
-  hashContent,
-  hashAt,
-  endLeases,
-}: Required<PerformerComponents>): Answers => ({
+const answersOf = ({ gates, ports, replicas, hashContent, hashAt, endLeases }: PerformerComponents): Answers => ({
   leasePorts: ({ leaseKey, history }) => ports.lease(leaseKey, { history }),
   findPorts: ({ leaseKey, preferred, history }) => ports.lease(leaseKey, { preferred, history }),
-  writeReplica: (replica) => replicas.newReplicas?.write(replica),
-  renameReplica: (replica) => replicas.newReplicas?.rename(replica),
-  checkCopy: (replica) => replicas.newReplicas?.copies.check(replica),
-  fetchCopy: (replica) => replicas.newReplicas?.copies.fetch(replica),
+  writeReplica: (replica) => replicas.newReplicas.write(replica),
+  renameReplica: (replica) => replicas.newReplicas.rename(replica),
+  checkCopy: (replica) => replicas.newReplicas.copies.check(replica),
+  fetchCopy: (replica) => replicas.newReplicas.copies.fetch(replica),
   endLeases,
-  checkSnapshot: ({ name }) => replicas.hasVotersInSnapshot?.(name),
+  checkSnapshot: ({ name }) => replicas.hasVotersInSnapshot(name),
   removeReplica: ({ type: _, name, ...why }) => replicas.remove(name, why),
   checkIdle: ({ name }) => gates.activity(name),
   // The gate closes first, so that no query of this node changes the state that is read next.
@@ -224,17 +192,17 @@ const answersOf = ({
     return isEmpty ? replicas.view(name) : 'busy'
   },
   sleepReplica: ({ name, run, lastIndex }) => replicas.sleep(name, { run, lastIndex }),
-  haltReplica: ({ name }) => replicas.halt?.(name),
+  haltReplica: ({ name }) => replicas.halt(name),
   verifyReplica: ({ name, stopped, scrub }) =>
-    replicas.integrity?.verify({ name, stopped, takesSnapshot: scrub !== undefined }) ?? {},
+    replicas.integrity.verify({ name, stopped, takesSnapshot: scrub !== undefined }),
   hashContent: ({ name, at, isAwake }) => (isAwake ? hashAt(name, at) : hashContent(name)),
   lookAtRaft: ({ name, prove }) => (prove ? replicas.proveVoters(name) : replicas.view(name, true)),
-  awaitActivity: ({ name }) => replicas.untilActive?.(name),
+  awaitActivity: ({ name }) => replicas.untilActive(name),
   dialReplica: ({ host, raftPort, name }) => replicas.dial(host, raftPort, name),
   shortenLog: ({ name }) => replicas.shortenLog(name),
   removeVoter: ({ name, raftId, whenQuiet }) => {
     const remove = (): PromiseLike<void> => replicas.removeVoter(name, raftId)
-    return (whenQuiet === true ? gates.whenQuiet?.(name, remove) : undefined) ?? remove()
+    return whenQuiet === true ? gates.whenQuiet(name, remove) : remove()
   },
   surveyReplica: ({ name }) => replicas.view(name),
   findReplicas: ({ except }) => replicas.inspect(except),

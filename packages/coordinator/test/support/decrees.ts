@@ -20,6 +20,7 @@ export const decreeOf = (cluster: number, ballot: Ballot = ballotOf(1)): Decree 
   replicationFactor: 1,
   foreignKeys: true,
   rqliteMajor: 8,
+  byFiles: true,
   replicas: [offerOf('NodeA')],
 })
 

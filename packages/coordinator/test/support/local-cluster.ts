@@ -25,9 +25,6 @@ export const INFO: NodeInfo = {
   version: announceVersion('0.6.0', OLDEST_LEVEL),
 }
 
-/** The settings of a program that embeds the coordinator. Its databases are bootstrapped. */
-export const EMBEDDED = { createByFiles: false }
-
 export interface Letter {
   readonly from: string
   readonly to: string
@@ -57,7 +54,7 @@ export class LocalNode {
   copyError: DbClusterError | undefined
   /** Refuses ports. */
   exhausted = false
-  /** What rqlited does when it is started: gather, fail, or nothing at all. */
+  /** What rqlited does when it is started: serve, fail, or nothing at all. */
   rqlited: 'works' | 'fails' | 'hangs'
   readonly peerId: string
   /** Of its replicas when they fall asleep. */
@@ -74,7 +71,7 @@ export class LocalNode {
     const self = memberOf(peerId)
     const { host } = cluster
     this.core = new CoordinatorCore({
-      config: resolveConfig({ rqliteMajor: 8, createByFiles: true, ...config }),
+      config: resolveConfig({ rqliteMajor: 8, ...config }),
       self,
       host,
       memory,
@@ -153,12 +150,7 @@ export class LocalNode {
         if (raft !== undefined && effect.start.kind === 'join' && this.rqlited === 'works') raft.join(effect.assignment)
         if (this.rqlited === 'hangs') return
         if (this.rqlited === 'fails') return later({ type: 'replicaFailed', ...about, error: 'rqlited: no luck' })
-        if (effect.gather === undefined)
-          return later({ type: 'replicaReady', ...about, recovery: this.#cluster.recoveries.get(this.peerId) ?? 0 })
-        const all = effect.decree.replicas.every(({ peerId }) => this.#cluster.nodes.get(peerId)?.rqlited === 'works')
-        later({ type: 'replicaReady', ...about, recovery: this.#cluster.recoveries.get(this.peerId) ?? 0 })
-        if (!all) return later({ type: 'replicaGathered', ...about, voters: 1 })
-        return later({ type: 'replicaGathered', ...about, voters: effect.gather })
+        return later({ type: 'replicaReady', ...about, recovery: this.#cluster.recoveries.get(this.peerId) ?? 0 })
       }
       case 'writeReplica': {
         const record = { clusterId: effect.clusterId, run: 0, lastIndex: 1, lastTerm: 1, voters: [...effect.voters] }

@@ -2,6 +2,11 @@
 export class Answer<T> implements PromiseLike<T> {
   readonly #begin: (settle: (value: T) => void, fail: (error: Error) => void) => void
 
+  /** An answer that takes no time. */
+  static of<T>(value: T): Answer<T> {
+    return new Answer((settle) => settle(value))
+  }
+
   constructor(begin: (settle: (value: T) => void, fail: (error: Error) => void) => void) {
     this.#begin = begin
   }

@@ -121,15 +121,6 @@ export class Monitor implements Observer {
     this.onCrash(node)
   }
 
-  /** A process makes a new Raft cluster. */
-  bootstrapped(peerId: string, { name, decree }: StartReplica): void {
-    const { clusterId } = decree
-    if ((this.#world.fabric.record(clusterId)?.bootstraps ?? 0) > 0)
-      this.fail('I1 one bootstrap', `${name}: cluster ${clusterId} is bootstrapped again, on ${peerId}`)
-    if (!this.votes.isReserved(clusterId))
-      this.fail('I1 reserved first', `${name}: ${peerId} bootstraps ${clusterId}, which no majority accepted`)
-  }
-
   /** A process of a replica is about to exist. */
   spawned(peerId: string, start: StartReplica, directory: Directory): void {
     checkSpawn(this.#world, peerId, start, directory, (invariant, message) => this.fail(invariant, message))

@@ -148,8 +148,7 @@ const play = (
   const own = scenario.world((low, high) => dice.integer(low, high))
   const { fewestPlaces = 2 } = scenario
   const places = dice.chance(0.3) ? { maxAwake: fewestPlaces + dice.integer(0, 2) } : {}
-  // Some runs create databases as a program does that embeds the coordinator.
-  const config = { ...places, createByFiles: seed % 8 !== 4, wakesAtOnce: 2 + (seed % 3), ...own.config }
+  const config = { ...places, wakesAtOnce: 2 + (seed % 3), ...own.config }
   // In a third of the runs, each node has the setting or not.
   const differ = dice.chance(1 / 3) && own.config?.createOnMajority === undefined
   const configs = Array.from({ length: own.nodes }, () => (differ ? { createOnMajority: dice.chance(0.6) } : {}))

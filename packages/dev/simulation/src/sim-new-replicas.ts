@@ -23,7 +23,7 @@ export const simNewReplicas = (
   machine: Machine,
   { random, fabric, machineOf }: WritingWorld,
   after: (delayMs: number, run: () => void) => void,
-): Omit<NonNullable<PerformerComponents['replicas']['newReplicas']>, 'copies'> => ({
+): Omit<PerformerComponents['replicas']['newReplicas'], 'copies'> => ({
   write: ({ name, clusterId, decree, assignment: { raftId, raftPort }, voters }) =>
     new Answer((settle, fail) => {
       const directory = createDirectory({ clusterId, raftId })

@@ -116,6 +116,8 @@ const componentsOf = (node: PerformingNode, init: Surroundings, life: Life): Per
     ...simHashes(machine, after),
     logger: SILENT,
     onDiskIsOld: () => node.startAnew(),
+    onLevelRose: () => undefined,
+    onNetworkIsNewer: () => undefined,
   }
 }
 

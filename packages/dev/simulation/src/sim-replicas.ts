@@ -27,7 +27,7 @@ export const simReplicas = (
   node: HostingNode,
   { random, fabric }: { readonly random: Random; readonly fabric: RaftFabric },
   after: (delayMs: number, run: () => void) => void,
-): Replicas => {
+): Omit<Replicas, 'newReplicas'> => {
   const { machine, ports } = node
   const later = <T>(delayMs: number, make: () => T): Answer<T> =>
     new Answer((settle) => after(delayMs, () => settle(make())))
@@ -75,11 +75,9 @@ export const simReplicas = (
           }),
         ),
       ),
-    ...(machine.temper.verifies && {
-      halt: (name: string) =>
-        new Answer<void>((settle) => after(0, () => machine.halt(name, { stepDown: true }, settle))),
-      integrity: simIntegrity(machine, after),
-    }),
+    halt: (name) => new Answer<void>((settle) => after(0, () => machine.halt(name, { stepDown: true }, settle))),
+    integrity: machine.temper.verifies ? simIntegrity(machine, after) : { verify: () => Answer.of({}) },
+    untilActive: () => Answer.of(undefined),
     proveVoters: (name) =>
       new Answer((settle) => {
         const before = view(name)

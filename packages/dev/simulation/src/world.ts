@@ -63,7 +63,6 @@ export class World {
     const config = resolveConfig({
       rqliteMajor: 8,
       portPairs: ports,
-      createByFiles: true,
       ...IMPATIENT,
       ...init.config,
     })
@@ -82,7 +81,6 @@ export class World {
         schedule: this.schedule,
         random: this.random,
         fabric: this.fabric,
-        onBootstrap: (start) => this.monitor.bootstrapped(peerId, start),
         onSpawn: (start, directory) => this.monitor.spawned(peerId, start, directory),
         onSetAside: (name, directory) => this.monitor.setAside(peerId, name, directory),
       })
@@ -93,7 +91,7 @@ export class World {
         ports,
         zone: init.zones === undefined ? undefined : `z${index % init.zones}`,
         name: init.names?.[index % init.names.length],
-        founder: index === 0 || config.founders !== undefined,
+        founder: index === 0 || config.founders.length > 0,
         schedule: this.schedule,
         random: this.random,
         network: this.network,

@@ -63,6 +63,10 @@ export class LabReplica {
       ports: { reserve: () => undefined, release: () => undefined },
       security: lab.security,
       processes: { ...real, spawn },
+      releaseFile: async () => undefined,
+      beforeVotersChange: async () => undefined,
+      fetchFile: () => Promise.reject(new Error('a lab has no other node')),
+      pace: () => ({ turn: async () => undefined }),
     })
   }
 
@@ -86,18 +90,21 @@ export class LabReplica {
   }
 
   /** Starts it, and waits until it serves. @throws Error with rqlited's last output */
-  async start(
-    start: ReplicaStart,
-    more: Pick<HostedReplicaRequest, 'rank' | 'recovery'> & Pick<Decree, 'seed'> = {},
-  ): Promise<void> {
-    const { seed, ...rest } = more
+  async start(start: ReplicaStart, more: Pick<HostedReplicaRequest, 'rank' | 'recovery'> = {}): Promise<void> {
     let news: ReplicaNews | undefined
-    this.host.start({ ...this.#request(start, seed), ...rest }, (next) => {
+    this.host.start({ ...this.#request(start), ...more }, (next) => {
       news ??= next
     })
     await this.#lab.until(`${this.assignment.raftId} serves after a ${start.kind}`, () => news !== undefined)
     if (news?.type === 'replicaFailed') throw new Error(news.error)
     if (news?.type === 'replicaLost') throw new Error(news.reason)
+  }
+
+  /** Writes its files from a seed, as those of the only replica of a new database. */
+  async create(seed: string): Promise<void> {
+    const { decree, ...request } = this.#request({ kind: 'restart' })
+    const replica = { ...request, decree: { ...decree, seed }, voters: [this.peer], isChecked: false }
+    await this.host.newReplicas.write(replica)
   }
 
   /** Starts the only voter again. */
@@ -164,11 +171,10 @@ export class LabReplica {
     await this.host.stopAll()
   }
 
-  #request(start: ReplicaStart, seed?: string): HostedReplicaRequest {
+  #request(start: ReplicaStart): HostedReplicaRequest {
     const decree: Decree = {
       ...{ generation: 1, ballot: { round: 1, proposer: 'doctor' }, clusterId: 'd'.repeat(32), replicationFactor: 3 },
       ...{ foreignKeys: true, rqliteMajor: this.#lab.binary.major, replicas: [this.assignment] },
-      ...(seed === undefined ? {} : { seed }),
     }
     return { name: DATABASE, decree, assignment: this.assignment, start }
   }

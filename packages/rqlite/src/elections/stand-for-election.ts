@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { ReplicaSpec, ReplicaStart } from '../arguments/replica-spec.js'
+import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import { timingOf } from '../arguments/timing.js'
 import { type Address, addressOf, dial, ownAddress } from '../client/dial.js'
 import type { RqliteClient } from '../client/rqlite-client.js'
@@ -18,16 +18,13 @@ export const standForElection = async (spec: ReplicaSpec, client: RqliteClient, 
   if (await canWin) await raftPortOf(spec).stand()
 }
 
-/** Starts an election without waiting for Raft's timeout, but only if this replica has `rank` 0 or is the first replica of a new database. */
+/** Starts an election without waiting for Raft's timeout, but only if this replica has `rank` 0 or founds a temporary cluster. */
 export const standIfFirst = async (
-  request: { readonly rank?: number; readonly start: ReplicaStart },
+  request: { readonly rank?: number },
   spec: ReplicaSpec,
   { client, signal }: { readonly client: RqliteClient; readonly signal: AbortSignal },
 ): Promise<void> => {
-  const { start } = spec
-  const isSeeded = request.rank === undefined && request.start.kind === 'bootstrap' && 'voters' in start
-  if (isSeeded && (await isMajorityUp(spec, signal, { mayDepose: true }))) await raftPortOf(spec).stand()
-  else if (request.rank === 0 || start.kind === 'bootstrap') await standForElection(spec, client, signal)
+  if (request.rank === 0 || spec.start.kind === 'bootstrap') await standForElection(spec, client, signal)
 }
 
 /** Waits for the bootstrap, because an early election would break it. Returns true if this rqlited is then the only voter, but not yet leader. */
@@ -43,10 +40,9 @@ const isFounded = async (client: RqliteClient, signal: AbortSignal): Promise<boo
 
 /**
  * Waits until a majority of the voters is up, including this replica. Returns false if a leader may already exist: an election would depose it.
- * @param options.mayDepose skips the check for a leader. Set it when creating a database from a file.
  *   The other replicas then start first and may elect a leader. That leader serves no requests yet
  */
-const isMajorityUp = async (own: ReplicaSpec, signal: AbortSignal, { mayDepose = false } = {}): Promise<boolean> => {
+const isMajorityUp = async (own: ReplicaSpec, signal: AbortSignal): Promise<boolean> => {
   const { start, timing } = own
   if (start.kind !== 'restart' || start.voters === undefined) return false
   const { heartbeatMs } = timingOf(timing)
@@ -64,7 +60,7 @@ const isMajorityUp = async (own: ReplicaSpec, signal: AbortSignal, { mayDepose =
   while (!signal.aborted) {
     await Promise.all(all.flatMap((address, index) => (up.has(index) ? [] : [look(index, address)])))
     // A voter that was last seen down over a heartbeat timeout ago may have started since, timed out, and won an election.
-    if (!mayDepose && downAtMs.some((atMs) => performance.now() - atMs > heartbeatMs)) return false
+    if (downAtMs.some((atMs) => performance.now() - atMs > heartbeatMs)) return false
     if (up.has(0) && up.size > all.length / 2) return true
     await pause(lookAgainMs(performance.now() - beganMs, LOOKS))
   }

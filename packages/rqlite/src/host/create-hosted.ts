@@ -20,13 +20,12 @@ import { DerivedStatus } from './derived-status.js'
 import { type Hosted, replicaOf } from './hosted.js'
 import { onProcessReplaced } from './on-process-replaced.js'
 import type { Rebuilds } from './rebuilds.js'
-import type { HostComponents, HostedReplicaListener, HostedReplicaRequest } from './replica-host.js'
-import { viewOf } from './view-of.js'
+import type { HostedReplicaListener, HostedReplicaRequest, ReplicaHostComponents } from './replica-host.js'
 import { WriteWatch } from './write-watch.js'
 
 /** What a host gives each replica that it runs. */
 export interface HostedInit
-  extends Pick<HostComponents, 'logger' | 'releaseFile' | 'elections' | 'onRequest' | 'readRows'> {
+  extends Pick<ReplicaHostComponents, 'logger' | 'releaseFile' | 'elections' | 'onRequest' | 'readRows'> {
   readonly binary: RqliteBinary
   readonly request: HostedReplicaRequest
   /** The stop record that it had until now. */
@@ -94,8 +93,6 @@ export const createHosted = (spec: ReplicaSpec, init: HostedInit): Hosted => {
   // A lease can stand for long, and may have been taken while the process was stopping.
   onProcessReplaced(process, () => void init.releaseFile(about.file).catch(() => undefined))
   onProcessReplaced(process, () => writes.reset())
-  const stillLeads = (term: number): Promise<boolean> =>
-    viewOf(process.client).then((view) => view?.isLeader === true && view.term === term)
   const prove = (known?: RaftView): Promise<boolean> => rebuilds.prove(hosted, known)
   const launch = (): void => {
     process.start()
@@ -107,7 +104,6 @@ export const createHosted = (spec: ReplicaSpec, init: HostedInit): Hosted => {
     process,
     end,
     watched,
-    stillLeads,
     writeRunningMs: writes.runningMs,
     proof,
     prove,

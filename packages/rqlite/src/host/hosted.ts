@@ -29,8 +29,6 @@ export interface Hosted {
   readonly condemned: AbortController
   /** Undefined for a newcomer that waits, and on a host without elections. */
   readonly watched: WatchedReplica | undefined
-  /** Whether it still leads in this term; false also when that is not known. */
-  readonly stillLeads: (term: number) => Promise<boolean>
   readonly writeRunningMs: () => number
   readonly proof: ReplicaProof
   /** Whether its file has all that it has applied. If not, it is rebuilt. It never rejects. @param known as for `findMiss` */
@@ -66,7 +64,6 @@ export const replicaOf = ({
   file,
   raftId,
   clusterId,
-  stillLeads,
   writeRunningMs,
   watched,
   proof,
@@ -77,7 +74,6 @@ export const replicaOf = ({
     file,
     raftId,
     clusterId,
-    stillLeads,
     writeRunningMs,
     proof,
     leadership: watched,

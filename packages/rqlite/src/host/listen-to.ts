@@ -2,14 +2,13 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { Logger } from '@dbcluster/protocol'
 import type { ReplicaProcess } from '../process/replica-process.js'
 import type { HostedReplicaListener, HostedReplicaRequest } from './replica-host.js'
-import { watchVoters } from './watch-voters.js'
 
 const PROVE_AGAIN_MS = 250
 
 /** Passes on what becomes of a replica's process, until the signal ends that. */
 export const listenTo = (
   process: ReplicaProcess,
-  { name, assignment, gather, start }: HostedReplicaRequest,
+  { name, assignment, start }: HostedReplicaRequest,
   about: {
     readonly listener: HostedReplicaListener
     readonly logger: Logger
@@ -28,11 +27,6 @@ export const listenTo = (
     }
     if (signal.aborted) return
     listener({ type: 'replicaReady', recovery })
-    if (gather === undefined) return
-    const voters = await watchVoters(process.client, gather, signal).catch((error: unknown) => {
-      logger.debug('Stopped counting voters', { database: name, error: String(error) })
-    })
-    if (voters !== undefined) listener({ type: 'replicaGathered', voters })
   }
   process.onStateChanged((state) => {
     if (signal.aborted) return

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { syncPath } from '@dbcluster/base'
 import { ReplicaCopies } from './copies/replica-copies.js'
 import type { HostedIntegrity } from './hosted-integrity.js'
-import type { HostComponents, NewReplicas, ReplicaHostInit } from './replica-host.js'
+import type { NewReplicas, ReplicaHostComponents, ReplicaHostInit } from './replica-host.js'
 import { noRoom, type RoomWatch } from './room-watch.js'
 import type { Seeds } from './seeds/seeds.js'
 import { writeReplica } from './seeds/write-replica.js'
@@ -10,7 +10,7 @@ import { replicaSpecOf } from './start/replica-spec-of.js'
 import { makeRoom, type Owner } from './take-name.js'
 import type { TaskQueues } from './task-queues.js'
 
-interface Components extends Pick<HostComponents, 'security' | 'fetchFile'> {
+interface Components extends Pick<ReplicaHostComponents, 'security' | 'fetchFile'> {
   readonly tasks: TaskQueues
   readonly room: RoomWatch
   readonly seeds: Seeds

@@ -19,7 +19,6 @@ import { Rebuilds } from './rebuilds.js'
 import { lastStateOf } from './removal/last-state.js'
 import { purgeReplaced, setAside } from './removal/quarantine.js'
 import type {
-  HostComponents,
   HostedReplica,
   HostedReplicaListener,
   HostedReplicaRequest,
@@ -27,6 +26,7 @@ import type {
   PlannedStop,
   RemovalReason,
   ReplicaHost,
+  ReplicaHostComponents,
   ReplicaHostInit,
   WhenQuiet,
 } from './replica-host.js'
@@ -45,7 +45,7 @@ import { VIEW_LIMIT_MS } from './view-of.js'
 /** A host whose replicas are processes of this machine. */
 export class ProcessReplicaHost implements ReplicaHost {
   readonly #init: ReplicaHostInit
-  readonly #components: HostComponents
+  readonly #components: ReplicaHostComponents
   readonly #marks: LaunchMarks
   readonly #hosted = new Map<string, Hosted>()
   #isStopping = false
@@ -62,7 +62,7 @@ export class ProcessReplicaHost implements ReplicaHost {
   readonly dial: ReplicaHost['dial'] = async (host, port, name) =>
     (await dial({ host, port }, name === undefined ? undefined : runningHere(this.#hosted, name).spec)) === 'up'
 
-  constructor(init: ReplicaHostInit, components: HostComponents) {
+  constructor(init: ReplicaHostInit, components: ReplicaHostComponents) {
     this.#init = init
     this.#components = components
     this.#marks = new LaunchMarks(init.dataDir)
@@ -87,7 +87,7 @@ export class ProcessReplicaHost implements ReplicaHost {
     const names = { stop: this.#stop.bind(this), takeName: this.#takeName.bind(this), integrity: this.integrity }
     this.newReplicas = createNewReplicas(init, { ...components, ...parts, ...names, seeds: this.seeds })
     this.#starter = new ReplicaStarter(init, components, {
-      ...{ ...parts, ...names, marks: this.#marks, rebuilds: this.#rebuilds, seeds: this.seeds, logs: this.logs },
+      ...{ ...parts, ...names, marks: this.#marks, rebuilds: this.#rebuilds, logs: this.logs },
       isStopping: () => this.#isStopping,
       end: (name) => this.#end(name),
       stopStrays: (name) => this.#stopStrays(name),

@@ -31,8 +31,6 @@ export interface ReplicaHostInit {
   readonly raftListenHost?: string
   /** The time that a directory gets when it is set aside. @default that of this machine @internal */
   readonly dateMs?: () => Promise<number>
-  /** @deprecated It has no effect. The coordinator decides how many replicas start at once. */
-  readonly startsAtOnce?: number
   /**
    * With less free room than this under `dataDir`, replicas are stopped, and start again once there is twice as much.
    * @default 16 MiB
@@ -53,13 +51,14 @@ export interface ReplicaPorts {
   release(name: string): void
 }
 
+/** What a host works with. The checks of an rqlited run a host without the optional ones. */
 export interface ReplicaHostComponents {
-  /** Resolves when nobody reads a replica's SQLite file: until then its rqlited is neither stopped nor started. @default nobody does */
-  readonly releaseFile?: (path: string) => Promise<unknown>
+  /** Resolves when nobody reads a replica's SQLite file: until then its rqlited is neither stopped nor started. */
+  readonly releaseFile: (path: string) => Promise<unknown>
   /** Fits snapshots between the private views of a file. @default there are none */
   readonly betweenViews?: BetweenViews
-  /** Each change of voters follows a `proveVoters`. That waits for this function, and fails with it. @default nothing to wait for */
-  readonly beforeVotersChange?: (name: string, committed: RaftView) => Promise<void>
+  /** Each change of voters follows a `proveVoters`. That waits for this function, and fails with it. */
+  readonly beforeVotersChange: (name: string, committed: RaftView) => Promise<void>
   /** Starts the elections of the replicas, and pauses idle leaders. @default Raft's timers start elections */
   readonly elections?: Elections
   /** Reads numbers from the SQLite file of a running replica; no rows if the table is missing. Without it, the host polls. @internal */
@@ -72,17 +71,13 @@ export interface ReplicaHostComponents {
   readonly logger: Logger
   readonly ports: ReplicaPorts
   readonly security: ReplicaSecurity
-  /** How fast the file that a database begins from is brought to other nodes. @default as fast as they take it */
-  readonly pace?: () => SeedPace
-  /** Reaches `serveFile` of another node. @internal */
-  readonly fetchFile?: FetchFile
-  /** Where rqlited processes are started. @default children of this process */
-  readonly processes?: ProcessHost
+  /** How fast the file that a database begins from is brought to other nodes. */
+  readonly pace: () => SeedPace
+  /** Reaches `serveFile` of another node. */
+  readonly fetchFile: FetchFile
+  /** Where rqlited processes are started. */
+  readonly processes: ProcessHost
 }
-
-/** The components with their defaults. */
-export type HostComponents = ReplicaHostComponents &
-  Required<Omit<ReplicaHostComponents, 'betweenViews' | 'elections' | 'onRequest' | 'readRows'>>
 
 /** A replica that the host should start. */
 export interface HostedReplicaRequest {
@@ -97,15 +92,11 @@ export interface HostedReplicaRequest {
   readonly recovery?: number
   /** The outcome of a copy that the directory may not have yet. @internal */
   readonly copied?: CopiedVoters
-  /** Report when Raft's configuration holds this many voters. */
-  readonly gather?: number
   /**
    * Its position among the replicas of its database that all start now, from 0. The first stands for election as soon as a
    * majority is up.
    */
   readonly rank?: number
-  /** @deprecated It has no effect. */
-  readonly isSpare?: boolean
   /** It is the last copy, so it starts unless its rows are known to be wrong. @internal */
   readonly despiteDamage?: boolean
   /** The claims of the proof that it contradicts are those of a damaged leader. @internal */
@@ -116,7 +107,6 @@ export interface HostedReplicaRequest {
 export type ReplicaNews =
   /** It serves: a read through Raft worked. Its directory is of this recovery. A newcomer waits, and names none. */
   | { readonly type: 'replicaReady'; readonly recovery?: number }
-  | { readonly type: 'replicaGathered'; readonly voters: number }
   /** `cause`: another program has its ports, or the disk is full. `disputes`: its proof has failed, also after a replay. */
   | {
       readonly type: 'replicaFailed'
@@ -124,7 +114,7 @@ export type ReplicaNews =
       readonly cause?: 'portsTaken' | 'noRoom'
       readonly disputes?: true
     }
-  /** From level 6: it was not started, because its files do not match their checksums. */
+  /** It was not started, because its files do not match their checksums. */
   | { readonly type: 'replicaDamaged'; readonly damage: Damage }
   /** Its directory is not the one it left: it was not started, and must be removed as a voter and added again. */
   | { readonly type: 'replicaLost'; readonly reason: string }
@@ -171,8 +161,6 @@ export interface HostedReplica {
   readonly proof?: Proof | undefined
   /** For how long its rqlited is known to have been applying one write; 0 if it is not. It sends no request. */
   readonly writeRunningMs?: () => number
-  /** Whether it leads in this term. @deprecated Use `client.status()`. */
-  readonly stillLeads?: (term: number) => Promise<boolean>
 }
 
 /** The end of an awake period. */

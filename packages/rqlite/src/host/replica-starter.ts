@@ -6,9 +6,13 @@ import type { HostedIntegrity } from './hosted-integrity.js'
 import { listenTo } from './listen-to.js'
 import type { HostedLogs } from './logs/hosted-logs.js'
 import type { Rebuilds } from './rebuilds.js'
-import type { HostComponents, HostedReplicaListener, HostedReplicaRequest, ReplicaHostInit } from './replica-host.js'
+import type {
+  HostedReplicaListener,
+  HostedReplicaRequest,
+  ReplicaHostComponents,
+  ReplicaHostInit,
+} from './replica-host.js'
 import { noRoom, type RoomWatch } from './room-watch.js'
-import type { Seeds } from './seeds/seeds.js'
 import type { Snapshots } from './snapshots/snapshots.js'
 import type { LaunchMarks } from './start/launch-mark.js'
 import { type Preparation, prepareStart } from './start/prepare-start.js'
@@ -25,7 +29,6 @@ interface HostParts {
   readonly room: RoomWatch
   readonly rebuilds: Rebuilds
   readonly snapshots: Snapshots
-  readonly seeds: Seeds
   readonly logs: HostedLogs
   readonly integrity: HostedIntegrity
   isStopping(): boolean
@@ -41,11 +44,11 @@ interface HostParts {
 /** Starts the replicas of a host: each gets its directory prepared and is launched. */
 export class ReplicaStarter {
   readonly #init: ReplicaHostInit
-  readonly #components: HostComponents
+  readonly #components: ReplicaHostComponents
   readonly #host: HostParts
   #launches = 0
 
-  constructor(init: ReplicaHostInit, components: HostComponents, host: HostParts) {
+  constructor(init: ReplicaHostInit, components: ReplicaHostComponents, host: HostParts) {
     this.#init = init
     this.#components = components
     this.#host = host
@@ -74,10 +77,9 @@ export class ReplicaStarter {
     const { stopped, ...how } = launch
     const { timing, raftListenHost } = this.#init
     const spec = replicaSpecOf(request, { directory, ...how, timing, security, raftListenHost })
-    const start = await this.#host.seeds.prepareReplica(spec, request.decree, { stopStrays, signal })
     // A replica that started now would outlive this node: those that run are stopped already.
-    if (start === undefined || this.#host.isStopping()) return
-    this.#launch({ ...spec, start }, { request, listener, stopped })
+    if (this.#host.isStopping()) return
+    this.#launch(spec, { request, listener, stopped })
   }
 
   #launch(spec: ReplicaSpec, start: Pick<HostedInit, 'request' | 'listener' | 'stopped'>): void {

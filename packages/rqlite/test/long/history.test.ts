@@ -264,8 +264,7 @@ test('the log of a database that began from a file starts after its first snapsh
     await replayed(one, undefined, (await readLog(one)).entries),
     join(two.dataDir, 'seeds', `${seed}.sqlite`),
   )
-  two.seed = { seed, replicas: [two.assignment] }
-  await two.bring({ kind: 'bootstrap' })
+  await two.bringFrom(seed)
   const first = await imageOf(two)
   await write(two, 3)
   const { firstIndex, entries } = await readLog(two)
@@ -294,7 +293,12 @@ test('the next host of a data directory kills the replay that the last one has l
   const [entry] = (await readLog(one)).entries as [LogEntry]
   const ports = { reserve: () => undefined, release: () => undefined }
   const init = { dataDir: one.dataDir, binary, timing: 'local' } as const
-  const next = createReplicaHost(init)({ logger: silentLogger, ports, security: testSecurity('key') })
+  const nothing = async (): Promise<void> => undefined
+  const next = createReplicaHost(init)({
+    ...{ logger: silentLogger, ports, security: testSecurity('key'), processes: createNodeProcessHost() },
+    ...{ releaseFile: nothing, beforeVotersChange: nothing, pace: () => ({ turn: nothing }) },
+    fetchFile: async () => new Uint8Array(),
+  })
   const replays = join(one.dataDir, 'replays')
   let running = -1
   async function* entries(): AsyncGenerator<LogEntry> {

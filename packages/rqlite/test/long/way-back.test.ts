@@ -135,8 +135,7 @@ onDisks(
     await one.test.host.sleep(NAME, { run: 1 })
     const seed = '5eed'.repeat(8)
     await cp(one.test.host.file(NAME), join(two.test.dataDir, 'seeds', `${seed}.sqlite`))
-    two.test.seed = { seed, replicas: [two.test.assignment] }
-    await cutDuring(two, { isAt: () => false }, () => two.test.bring({ kind: 'bootstrap' }))
+    await cutDuring(two, { isAt: () => false }, () => two.test.bringFrom(seed))
     await bench.expectAllRows([two])
     one = two
     await expectToSurviveCut()

@@ -6,6 +6,7 @@ import { freePorts } from '@dbcluster/ports/free-ports'
 import type { Decree, ReplicaAssignment } from '@dbcluster/protocol'
 import type { CopiedVoters } from '../../src/host/sleeper-copies.js'
 import {
+  createNodeProcessHost,
   createReplicaHost,
   type HostedReplicaListener,
   type ReplicaHostWithLogs,
@@ -23,7 +24,7 @@ import { testSecurity } from './test-security.js'
 export const NAME = 'app_test'
 
 /** What a host told, in order. */
-export type Told = 'ready' | 'gathered' | 'failed' | 'lost' | 'damaged'
+export type Told = 'ready' | 'failed' | 'lost' | 'damaged'
 
 /** One node's host, and what it was told to do and told. */
 export interface TestHost {
@@ -46,7 +47,9 @@ export interface TestHost {
   overrules?: boolean
   /** The file that its database begins from, and its first replicas. */
   seed?: Pick<Decree, 'seed' | 'replicas' | 'byFiles'>
-  start(start: ReplicaStart, gather?: number): void
+  start(start: ReplicaStart): void
+  /** Writes the only replica of a database from this seed, and starts it. */
+  bringFrom(seed: string): Promise<void>
   /** Starts, and waits for what the host tells. */
   bring(start: ReplicaStart, until?: Told): Promise<void>
 }
@@ -94,6 +97,8 @@ export const createHostBench = async (
       releaseFile: async (path) => released.push(path),
       fetchFile: async (peerId, request) =>
         (made.find(({ assignment }) => assignment.peerId === peerId) as TestHost).host.newReplicas.serveFile(request),
+      beforeVotersChange: async () => undefined,
+      processes: createNodeProcessHost(),
       pace: () => ({ turn: () => pause(5) }),
     })
     const listener: HostedReplicaListener = ({ type, ...about }) => {
@@ -109,18 +114,30 @@ export const createHostBench = async (
       decree,
       assignment: await assign(id),
       recovery: 0,
-      start: (start, gather) =>
+      start: (start) =>
         host.start(
           {
             ...{ name: NAME, assignment: test.assignment, recovery: test.recovery, start },
             decree: test.seed === undefined ? decree : { ...decree, ...test.seed },
             ...(test.copied && { copied: test.copied }),
             ...{ despiteDamage: test.despiteDamage === true, overrules: test.overrules === true },
-            ...(gather === undefined ? {} : { gather }),
             ...(test.rank === undefined ? {} : { rank: test.rank }),
           },
           listener,
         ),
+      bringFrom: async (seed) => {
+        const { assignment } = test
+        test.seed = { seed, byFiles: true, replicas: [assignment] }
+        const voters = [{ id, address: addressOf(test) }]
+        await host.newReplicas.write({
+          name: NAME,
+          decree: { ...decree, ...test.seed },
+          assignment,
+          voters,
+          isChecked: true,
+        })
+        await test.bring({ kind: 'restart', voters })
+      },
       bring: async (start, until = 'ready') => {
         const from = told.length
         test.start(start)

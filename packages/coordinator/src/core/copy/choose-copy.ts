@@ -15,7 +15,6 @@ const VOTERS_MIN = 3
  */
 export const chooseCopy = (view: NetworkView, record: DatabaseRecord): CopyChoice | undefined => {
   const { context } = view
-  if (context.config.createByFiles !== true) return undefined
   const voters = standingsOf(view, record)
   const leaver =
     voters.find(({ condition }) => condition === 'dead') ??

@@ -2,11 +2,6 @@ import { effectiveReplicas, settingsOf } from '@dbcluster/metadata'
 import { type DatabaseRecord, DbClusterError } from '@dbcluster/protocol'
 import type { CoreContext } from '../context.js'
 
-/** Hint for errors of nodes without a free place. Each running replica uses one place, and a node has `database.max_awake` places. */
-
-export const PLACES_HINT =
-  'send the request again in a moment; if this happens often, raise database.max_awake or add nodes'
-
 /** A message that lists the nodes that cannot wake another replica, each with its `max_awake`. */
 export const allPlacesTaken = (context: CoreContext, peerIds: readonly string[]): string => {
   const nodes = peerIds.map(

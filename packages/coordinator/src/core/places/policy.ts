@@ -6,7 +6,6 @@ import type { Claim } from '../replica/place-claim.js'
  * Decides which replicas get a place and a turn on this node, and which give their places up. DESIGN.md, "Places", says why this cannot deadlock.
  */
 
-const DEFAULT_TURNS = 4
 /** A database without a query for this long is idle. Any app may have its place. */
 const IDLE_MS = 1_000
 /** The app with the most awake databases must let a database sleep after this idle time. */
@@ -79,7 +78,7 @@ export type Eviction =
 
 /** Reserves one place for repairs, if that leaves at least two for users and the node can have more replicas than places. */
 export const limitsOf = (config: Pick<CoordinatorConfig, 'maxAwake' | 'maxDatabases' | 'wakesAtOnce'>): PlaceLimits => {
-  const { maxAwake: max, maxDatabases, wakesAtOnce: turns = DEFAULT_TURNS } = config
+  const { maxAwake: max, maxDatabases, wakesAtOnce: turns } = config
   return { max, ordinary: max >= 3 && maxDatabases > max ? max - 1 : max, turns }
 }
 

@@ -4,7 +4,6 @@ import { stopSurplus } from '../places/survivors.js'
 import { continueRepair } from '../repair/replacing.js'
 import { pollRaft } from '../repair/watching.js'
 import { abandon } from '../replica/abandoning.js'
-import { reportWait } from '../replica/bootstrapping.js'
 import { catchUp } from '../replica/catching-up.js'
 import { compare } from '../replica/comparing.js'
 import { giveUpDamaged } from '../replica/damage.js'
@@ -24,6 +23,7 @@ import { checkIdle, closeAfterRepair, closeWhenIdle, drain, followStopped, stop 
 import { start } from '../replica/starting.js'
 import { answerVerifiers, verify } from '../replica/verifying.js'
 import { bringUp, closeWithoutMajority, followAwake, openWithMajority, wakeSleepers } from '../replica/waking.js'
+import { isLeftInBootstrap } from '../upgrader.js'
 
 /** Takes one action on a replica, if that action is due. @returns whether it acted */
 type Rule = (pass: ReconcileContext) => boolean
@@ -31,7 +31,7 @@ type Rule = (pass: ReconcileContext) => boolean
 /** Resumes a replica that the node found on disk at startup. A sleeping replica stays asleep. A replica that was awake is normally restarted. */
 const begin: Rule = (pass) => {
   const { replica, saved, known, context } = pass
-  if (replica.phase !== 'found' || saved.role === 'copy') return false
+  if (replica.phase !== 'found' || saved.role === 'copy' || isLeftInBootstrap(pass)) return false
   if (saved.role === 'warm') {
     leave(pass, 'a restart interrupted its replacement')
     return true
@@ -74,7 +74,6 @@ const RULES: readonly Rule[] = [
   keepAwake,
   catchUp,
   seekPlace,
-  reportWait,
   start,
   openWithMajority,
   closeWithoutMajority,

@@ -8,6 +8,7 @@ import { type Hosting, type LocalReplicas, ReconcileContext } from '../replica/r
 import { foundReplica, type Replica, type ReplicaKey } from '../replica/replica.js'
 import { report } from '../replica/report.js'
 import { UNKNOWN } from '../replica/verifying.js'
+import { upgradeReplica } from '../upgrader.js'
 import { reconcile } from './reconcile.js'
 
 /** How many sleeping replicas are reconciled in one batch after `onChange`. A batch of this size takes a few milliseconds. */
@@ -46,7 +47,8 @@ export class Replicas extends Part implements LocalReplicas {
   ) {
     super(context)
     this.#hosting = { context, replicas: this, ...components }
-    for (const replica of withSurvivors(context, memory.map(foundReplica))) this.#store(replica)
+    const found = memory.map((stored) => foundReplica(upgradeReplica(stored)))
+    for (const replica of withSurvivors(context, found)) this.#store(replica)
   }
 
   get size(): number {

@@ -1,5 +1,6 @@
 import type { DatabaseRecord } from '@dbcluster/protocol'
 import { failedReplica, hasGathered } from '../database/creation/generations.js'
+import { isLeftInBootstrap } from '../upgrader.js'
 import type { ReconcileContext } from './reconcile-context.js'
 
 /**
@@ -9,8 +10,9 @@ import type { ReconcileContext } from './reconcile-context.js'
 export const abandon = (pass: ReconcileContext): boolean => {
   const { replica, known, nowMs } = pass
   const { config, stagger } = pass.context
-  if (replica.phase !== 'forming' && replica.phase !== 'up' && replica.phase !== 'lost') return false
   if (known?.established !== false || pass.hasSucceeded) return false
+  const isLeft = replica.phase === 'found' && isLeftInBootstrap(pass) && pass.context.mayStart
+  if (replica.phase !== 'forming' && replica.phase !== 'lost' && !isLeft) return false
   const untilMs = nowMs + (needsProposer(pass, known) ? config.successorAfterMs : config.abandonMs) * (1 + stagger)
   const abandonAtMs = Math.min(replica.abandonAtMs, untilMs)
   if (!pass.isDue(abandonAtMs)) {

@@ -1,7 +1,8 @@
 import { type DatabaseRecord, finalName, type ReplicaAssignment, successorName } from '@dbcluster/protocol'
+import { isBootstrapped } from '../upgrader.js'
 import { formingReplica } from './forming.js'
 import type { Hosting } from './reconcile-context.js'
-import { newReplica, type Replica, vacant } from './replica.js'
+import { newReplica, type Replica } from './replica.js'
 import { report } from './report.js'
 
 /**
@@ -26,8 +27,8 @@ export const adopt = (hosting: Pick<Hosting, 'context' | 'replicas' | 'leases'>,
     context.log('error', 'The data of a replica is gone: the replica counts as lost', { database: name })
     return report(context, name, { clusterId, status: 'lost', assignment })
   }
-  if (leases.take(name, assignment))
-    return replicas.begin(decree.byFiles ? formingReplica(record, assignment) : newReplica(vacant(record, assignment)))
+  if (!isBootstrapped(decree) && leases.take(name, assignment))
+    return replicas.begin(formingReplica(record, assignment))
   const error = 'the ports that this node offered are no longer held'
   report(context, name, { clusterId, status: 'failed', error, assignment })
 }

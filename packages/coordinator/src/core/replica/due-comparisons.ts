@@ -19,10 +19,6 @@ export const hashedMsAtStart = (nowMs: number): number => nowMs + QUIET_AFTER_ST
 export const wasComparedToday = ({ replica, nowMs }: ReconcileContext): boolean =>
   nowMs < replica.hashedMs + COMPARE_EVERY_MS
 
-/** Whether a sleeper without checksums has the files of an earlier release. They may have been damaged for long, also since their last hash. */
-export const hasEarlierFiles = ({ replica, saved }: ReconcileContext): boolean =>
-  replica.processSinceMs === 0 && saved.role !== 'copy' && !saved.copied
-
 /** Asks for a comparison now. Attempts that have failed begin again. */
 export const wantComparison = (pass: ReconcileContext): void => {
   const { hashing } = pass.integrity

@@ -64,7 +64,7 @@ export const onWritten = (pass: ReconcileContext, { answer: stopped, error }: Ho
     pass.save({ stopped })
     return pass.report({ status: 'stopped' })
   }
-  const reason = error?.message.slice(-2_000) ?? 'its host cannot write replicas'
+  const reason = error?.message.slice(-2_000) ?? 'its host gave no reason'
   pass.log('error', 'The files of a new replica could not be written', { error: reason })
   pass.report({ status: 'failed', error: reason })
 }

@@ -64,16 +64,10 @@ export const claimOf = (pass: ReconcileContext): Claim | undefined => {
   if (!replica.hasPlace && !wantsPlace(pass)) return undefined
   const isUrgent = saved.role !== undefined || isRecovering(replica)
   const run = replica.wish?.run ?? saved.run
-  // In a new database (run 1), assume that replicas without a reported state are `starting`, because the creation starts all of them.
-  const unreported =
-    record !== undefined && !record.decree.byFiles && run === 1
-      ? { clusterId: saved.clusterId, status: 'starting' as const }
-      : undefined
-  const peers = peersOf(pass).map(({ peerId }) => ({ peerId, state: pass.stateOf(peerId) ?? unreported }))
+  const peers = peersOf(pass).map(({ peerId }) => ({ peerId, state: pass.stateOf(peerId) }))
   const without = peers.filter(({ state }) => !hasPlace(state, run))
   const elsewhere = peers.length - without.length
-  // A new cluster needs all its replicas. An established one needs a majority.
-  const needed = record === undefined ? (pass.known?.decree.replicas.length ?? 1) : pass.majority
+  const needed = pass.majority
   const isComplete = isUrgent || elsewhere + 1 >= needed
   const awaited = without.filter(({ state }) => state?.status !== 'lost' && state?.status !== 'failed')
   const isStarting = replica.process !== 'ready' || peers.some(({ state }) => state?.status === 'starting')
@@ -118,19 +112,7 @@ export const wantsPlace = (pass: ReconcileContext): boolean => {
   const { replica, context, nowMs } = pass
   return replica.phase === 'asleep'
     ? replica.wish !== undefined
-    : replica.phase === 'up' && replica.actAtMs <= nowMs && context.mayStart && !awaitsSeal(pass)
-}
-
-/**
- * Whether an import's new replica must wait for the seal. An import seals the empty target database, so that the target refuses new tables.
- * Sealing has to wake the target. If the new replica started first, it could take the node's last `max_awake` slot and block that wake.
- */
-export const awaitsSeal = (pass: ReconcileContext): boolean => {
-  const { known, context, hosting } = pass
-  if (known?.established !== false || !known.decree.ifEmpty) return false
-  const first = known.decree.replicas[0]?.peerId ?? ''
-  // The first replica's node does the sealing. The other nodes wait until that replica has reported a status.
-  return first === context.self.peerId ? hosting.creations.lacksSeal(known) : pass.stateOf(first) === undefined
+    : replica.phase === 'up' && replica.actAtMs <= nowMs && context.mayStart
 }
 
 /** Why a database cannot be evicted; undefined if it can. */
@@ -138,10 +120,8 @@ export const pinnedBy = (pass: ReconcileContext): string | undefined =>
   settingsOf(pass.record).hibernationTimeoutMs === 0 ? 'its hibernation_timeout is 0' : keepsPlaceFor(pass)
 
 /** The other replicas of the database, except those on nodes that do not respond. */
-export const peersOf = ({ known, record, others, context, hosting }: ReconcileContext): readonly ReplicaAssignment[] =>
-  (record === undefined ? (known?.decree.replicas ?? []) : others).filter(
-    ({ peerId }) => peerId !== context.self.peerId && context.isLive(peerId) && !hosting.health.misses(peerId),
-  )
+const peersOf = ({ others, context, hosting }: ReconcileContext): readonly ReplicaAssignment[] =>
+  others.filter(({ peerId }) => context.isLive(peerId) && !hosting.health.misses(peerId))
 
 /** Whether a replica has reported that it may start its rqlited. `run` is the number of the current awake period; older reports do not count. */
 export const hasPlace = (state: ReplicaState | undefined, run: number): boolean =>

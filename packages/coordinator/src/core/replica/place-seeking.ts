@@ -7,7 +7,7 @@ import { wake, wakeFor } from './waking.js'
 /*
  * These rules obtain a place for a replica. A place is the node's permission to run an rqlited.
  * A replica normally waits for its place in the phase `asleep`, where its file stays readable and an unneeded wake can still be cancelled.
- * A replica waits in the phase `up` instead if it is new, or if a majority runs without it.
+ * A replica waits in the phase `up` instead if it joins a cluster, or if a majority runs without it.
  * A replica that was awake when its node stopped has its place already, and waits only for its turn.
  */
 

@@ -64,7 +64,7 @@ export interface Hosting {
   readonly health: Pick<Health, 'isDead' | 'misses' | 'awaitsZone'>
   readonly sync: Pick<Sync, 'synced'>
   readonly leases: Pick<Leases, 'all' | 'has' | 'begin' | 'take' | 'release'>
-  readonly creations: Pick<Creations, 'of' | 'resolve' | 'lacksSeal'>
+  readonly creations: Pick<Creations, 'of' | 'resolve'>
 }
 
 /**

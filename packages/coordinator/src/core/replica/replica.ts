@@ -200,16 +200,10 @@ export const newReplica = (saved: LocalReplica): Replica => ({
 
 /** A replica that existed before this node started. */
 export const foundReplica = (saved: LocalReplica): Replica => ({
-  ...newReplica('address' in saved ? withAddress(saved as LocalReplica) : saved),
+  ...newReplica(saved),
   phase: saved.lost === undefined ? 'found' : 'lost',
   abandonAtMs: 0,
   isRemembered: true,
-})
-
-/** Older releases stored a changed address in a separate field. */
-const withAddress = ({ address, ...saved }: LocalReplica & { readonly address?: PortOffer }): LocalReplica => ({
-  ...saved,
-  assignment: { ...saved.assignment, ...address },
 })
 
 /** The stored state of a new replica, before its first start. */

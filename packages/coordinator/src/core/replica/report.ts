@@ -18,7 +18,7 @@ type OwnState = Omit<ReplicaState, 'claim'> & {
 
 /**
  * Publishes the state of a replica of this node, and its address if that has ever differed from the decree. Earlier reports of
- * voters, recoveries and addresses stay known.
+ * recoveries and addresses stay known.
  */
 export const report = (context: CoreContext, name: string, { assignment, claim, ...state }: OwnState): void => {
   const record = context.table.database(name)
@@ -29,10 +29,8 @@ export const report = (context: CoreContext, name: string, { assignment, claim, 
   const isWhereDecreed = record.decree.replicas.some(
     (replica) => replica.raftId === raftId && replica.httpPort === httpPort && isSameAddress(replica, assignment),
   )
-  const isWell = state.status !== 'failed' && state.status !== 'lost'
   const recovery = Math.max(state.recovery ?? 0, same?.recovery ?? 0)
   const reported: ReplicaState = {
-    ...(isWell && same?.voters !== undefined ? { voters: same.voters } : {}),
     ...addressFields(context, record, { assignment, claim }),
     ...state,
     ...(recovery === 0 ? {} : { recovery }),

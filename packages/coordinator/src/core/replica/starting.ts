@@ -4,7 +4,6 @@ import type { DatabaseRecord, ReplicaAssignment } from '@dbcluster/protocol'
 import type { RaftPeer, ReplicaStart } from '@dbcluster/rqlite'
 import { standingsOf } from '../database/placement/repair-facts.js'
 import { raftAddress, replicasKnown } from '../network/addresses.js'
-import { awaitsBootstrap, firstStart } from './bootstrapping.js'
 import { disownedBy } from './disowned.js'
 import { leniencyOf } from './leniency.js'
 import { awaitsAddresses, hasAddress, hasReported, takeAddress } from './ports.js'
@@ -24,29 +23,25 @@ const START_PAUSES_MS = { firstMs: 500, maxMs: 15_000 } as const
 
 /** Starts the rqlited of a replica when its time has come, with the state that it has. */
 export const start = (pass: ReconcileContext): boolean => {
-  const { replica, saved, nowMs, known, context } = pass
-  if (replica.phase !== 'up' || !context.mayStart || !pass.isDue(replica.actAtMs)) return false
-  if (!isAdmitted(replica) || (!saved.spawned && awaitsBootstrap(pass))) return false
+  const { replica, saved, nowMs, record, context } = pass
+  if (replica.phase !== 'up' || !context.mayStart || !pass.isDue(replica.actAtMs) || !isAdmitted(replica)) return false
   // A held replica does not know its voters. A recovery needs none of them.
   if (saved.copy !== undefined && !isRecovering(replica) && !pass.isAhead) return false
-  // Do not retry a failed start during a creation. The proposer tries again with a new cluster.
-  if (replica.failures > 0 && pass.record === undefined) return false
   // An obsolete replica is removed once the metadata is synced. It must not start before that, or it could rejoin as a voter just
   // before its removal.
-  if (known === undefined || disownedBy(known, saved) !== undefined || replica.unwantedMs !== undefined) return false
+  if (record === undefined || disownedBy(record, saved) !== undefined || replica.unwantedMs !== undefined) return false
   const leniency = leniencyOf(pass)
   if (leniency === undefined) return false
   const { name, assignment } = saved
-  if (!hasAddress(pass)) return takeAddress(pass, known)
+  if (!hasAddress(pass)) return takeAddress(pass, record)
   if (!isRecovering(replica) && awaitsAddresses(pass)) return false
-  const how = startOf(pass, known)
-  const { decree, established, placement } = known
-  const bootstraps = decree.replicas[0]?.raftId === assignment.raftId
-  const voters = standingsOf(pass.hosting, known)
+  const how = startOf(pass, record)
+  const { decree, placement } = record
+  const voters = standingsOf(pass.hosting, record)
   // The replica with rank 0 stands for election, so rank only replicas that stay, and whose nodes are up.
   const staying = voters.filter(({ condition }) => condition === 'sound')
   const raftIds = (staying.length > 0 ? staying : voters).map(({ raftId }) => raftId)
-  const rank = established && how.kind === 'restart' ? startRank(name, raftIds, assignment.raftId) : undefined
+  const rank = how.kind === 'restart' ? startRank(name, raftIds, assignment.raftId) : undefined
   // Report the address without the claim, because Raft's configuration may list it from now on.
   if (saved.role === 'joining' && pass.stateOf(context.self.peerId)?.claim) pass.report({ status: 'starting' })
   const recovery = replica.recovering ?? Math.max(saved.recovery ?? 0, placement?.recovery ?? 0)
@@ -59,12 +54,8 @@ export const start = (pass: ReconcileContext): boolean => {
     ...leniency,
     ...(saved.copied && { copied: saved.copied }),
     ...(recovery === 0 ? {} : { recovery }),
-    ...(bootstraps && !established ? { gather: decree.replicas.length } : {}),
     ...(rank === undefined ? {} : { rank }),
   })
-  // This node has restarted during a creation from a file, so the caller of that creation is gone.
-  const hasLostCaller = bootstraps && saved.spawned && decree.seed !== undefined
-  const { successorAfterMs, abandonMs } = context.config
   pass.become({
     process: 'starting',
     processSinceMs: nowMs,
@@ -72,7 +63,6 @@ export const start = (pass: ReconcileContext): boolean => {
     hasSlept: false,
     ports: 'held',
     hasMoved: replica.hasMoved && how.kind !== 'rejoin',
-    abandonAtMs: nowMs + (hasLostCaller ? successorAfterMs : abandonMs * (1 + 0.2 * context.stagger)),
   })
   pass.watch({ pollAtMs: Math.max(replica.watch.pollAtMs, nowMs + SEEK_MS) })
   if (leniency.despiteDamage) pass.noteIntegrity({ startedDamaged: true })
@@ -121,14 +111,14 @@ export const startLater = (pass: ReconcileContext): void => {
 /** Chooses how to start the replica's rqlited. */
 const startOf = (pass: ReconcileContext, record: DatabaseRecord): ReplicaStart => {
   const { replica, saved } = pass
-  const { assignment, role, spawned } = saved
+  const { assignment, role } = saved
   if (isRecovering(replica)) return { kind: 'recover' }
   if (role === 'warm') return { kind: 'warm' }
   const voters = votersOf(record, assignment)
   const others = voters.filter(({ id }) => id !== assignment.raftId).map(({ address }) => address)
   if (role === 'joining') return { kind: 'join', addresses: others }
   if (replica.hasMoved && pass.isServedWithout) return { kind: 'rejoin', addresses: others, voters }
-  return spawned ? { kind: 'restart', voters } : firstStart(record.decree, assignment)
+  return { kind: 'restart', voters }
 }
 
 /** Where each voter of a database is, as far as this node knows. */

@@ -1,5 +1,6 @@
 import type { NodeMessageOf } from '@dbcluster/protocol'
-import { hasEarlierFiles, wantComparison } from './due-comparisons.js'
+import { hasEarlierFiles } from '../upgrader.js'
+import { wantComparison } from './due-comparisons.js'
 import { hasPlace } from './place-claim.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { isAdmitted, keyOf, NEVER, NEW_RUN, runOf } from './replica.js'

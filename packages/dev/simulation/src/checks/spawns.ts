@@ -18,7 +18,8 @@ export const checkSpawn = (
   const record = world.fabric.record(decree.clusterId, directory.recovery)
   const { kind } = start.start
   checkPlaces(world, peerId, name, fail)
-  if (kind === 'bootstrap' || kind === 'join' || kind === 'warm') return
+  if (kind === 'bootstrap') fail('I6 bootstrap', `${name}: ${assignment.raftId} founds a cluster on ${peerId}`)
+  if (kind === 'join' || kind === 'warm') return
   const held = record?.heldBy(assignment.raftId) ?? 0
   if (directory.log.lastIndex < held)
     fail(

@@ -150,7 +150,6 @@ export class ModelLab implements RaftLab {
       schedule: this.#schedule,
       random: this.#random,
       fabric: this.#fabric,
-      onBootstrap: () => {},
       onSpawn: () => {},
       onSetAside: () => {},
     })

@@ -34,7 +34,6 @@ export interface MachineInit {
   readonly schedule: Schedule
   readonly random: Random
   readonly fabric: RaftFabric
-  readonly onBootstrap: (start: StartReplica) => void
   /** A process is about to exist: what the directory says is what it will believe. */
   readonly onSpawn: (start: StartReplica, directory: Directory) => void
   /** A directory is about to be moved out of the way. */

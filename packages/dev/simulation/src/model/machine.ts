@@ -60,8 +60,8 @@ export class Machine {
     takeCopiedVoters(request, directory)
     this.#launch(directory, name)
     this.#init.onSpawn(request, directory)
-    const { fabric, schedule, random, onBootstrap, peerId } = this.#init
-    const { seeds, temper } = this
+    const { fabric, schedule, random, peerId } = this.#init
+    const { temper } = this
     const first = { ...request, start: firstStart(request, directory) }
     const rqlited = new Rqlited({
       request: first,
@@ -73,11 +73,9 @@ export class Machine {
       schedule,
       random,
       temper,
-      seeds,
     })
     rqlited.full = this.#full
     rqlited.isBlocked = this.#stolen.has(assignment.httpPort)
-    rqlited.onBootstrap = onBootstrap
     rqlited.onFailed = () => this.#processes.get(name) === rqlited && this.#processes.delete(name)
     this.#processes.set(name, rqlited)
     rqlited.spawn()

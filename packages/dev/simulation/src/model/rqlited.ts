@@ -3,7 +3,7 @@ import type { Schedule } from '../schedule.js'
 import type { Directory } from './directory.js'
 import type { RaftSight, Temper } from './machine-init.js'
 import { work } from './processors.js'
-import type { Voter, Write } from './raft/entry.js'
+import type { Voter } from './raft/entry.js'
 import { joinThrough } from './raft/join-through.js'
 import type { RaftFabric } from './raft/raft-fabric.js'
 import { RaftServer } from './raft/raft-server.js'
@@ -12,10 +12,8 @@ import type { ReplicaListener, StartReplica } from './start-replica.js'
 /** How often a joining replica asks, and for how long, in milliseconds. */
 const JOIN_EVERY_MS = 100
 const JOIN_FOR_MS = 6_000
-/** How often readiness, and the voters while a cluster gathers, are looked at. */
+/** How often readiness is looked at. */
 const LOOK_EVERY_MS = 40
-/** How long a file takes to be loaded. */
-const LOAD_MS = { low: 50, high: 1_000 }
 /** What dies by itself is started again after a while. */
 const RESTART_MS = { low: 100, high: 1_000 }
 
@@ -30,15 +28,12 @@ export interface RqlitedInit {
   readonly schedule: Schedule
   readonly random: Random
   readonly temper: Temper
-  /** Files on this machine that databases may begin from. */
-  readonly seeds: ReadonlyMap<string, readonly Write[]>
 }
 
 /** One replica's process, and what supervises it: started again when it dies, for as long as its node listens. */
 export class Rqlited {
   readonly httpPort: number
   readonly clusterId: string
-  onBootstrap: (start: StartReplica) => void = () => {}
   onFailed: () => void = () => {}
   server: RaftServer | undefined
   /** Somebody else has its ports. */
@@ -88,10 +83,7 @@ export class Rqlited {
 
   spawn(): void {
     const { schedule, random, temper, request } = this.#init
-    const { decree, start } = this.#request
-    const loadMs =
-      start.kind === 'bootstrap' && decree.seed !== undefined ? random.between(LOAD_MS.low, LOAD_MS.high) : 0
-    work(schedule, temper.processors, loadMs + random.between(temper.startMs.low, temper.startMs.high), () => {
+    work(schedule, temper.processors, random.between(temper.startMs.low, temper.startMs.high), () => {
       if (this.#ended) return
       if (request.assignment.host !== this.#init.host()) return this.#fail('rqlited: cannot assign requested address')
       if (this.isBlocked) return this.#fail('rqlited: another program has its ports', 'portsTaken')
@@ -151,13 +143,8 @@ export class Rqlited {
     // Nodes may share a host.
     if (fabric.at(address) !== undefined) return this.#fail('rqlited: another process has its ports', 'portsTaken')
     if (start.kind === 'bootstrap' && log.lastIndex === 0) {
-      const content = decree.seed === undefined ? [] : this.#init.seeds.get(decree.seed)
-      if (content === undefined) return this.#fail(`rqlited: there is no seed ${decree.seed}`)
-      this.onBootstrap(request)
-      fabric.group({ clusterId, recovery: 0 }, name).record.bootstraps += 1
       log.term = 1
       log.append(1, { kind: 'config', voters: [{ id: assignment.raftId, address }] })
-      for (const write of content) log.append(1, { kind: 'write', write })
     }
     if (!this.#hasEdited && start.kind === 'recover') this.#recover([{ id: assignment.raftId, address }])
     if (!this.#hasEdited && 'voters' in start) log.moveVoters(start.voters ?? [])
@@ -201,18 +188,18 @@ export class Rqlited {
     schedule.after(JOIN_EVERY_MS, () => this.#join(server, addresses, waitedMs + JOIN_EVERY_MS))
   }
 
-  /** Polls until it serves, and reports the number of voters if the node waits for them. */
-  #watch(told = 0): void {
+  /** Polls until it serves. */
+  #watch(): void {
     if (this.#isWatched) return
     this.#isWatched = true
     const { schedule, random } = this.#init
     schedule.after(random.between(0.2, 1) * LOOK_EVERY_MS, () => {
       this.#isWatched = false
-      this.#look(told)
+      this.#look()
     })
   }
 
-  #look(told: number): void {
+  #look(): void {
     const { server } = this
     const listener = this.#listener
     if (server === undefined || listener === undefined || this.#ended) return
@@ -221,22 +208,13 @@ export class Rqlited {
       this.#isReady = true
       return
     }
-    if (!this.#isReady) {
-      this.#readThroughRaft(server, () => {
-        if (this.server !== server || this.#listener !== listener || this.#isReady) return
-        this.#isReady = true
-        listener({ type: 'replicaReady', recovery: this.#init.directory.recovery })
-        this.#watch()
-      })
-      return this.#watch()
-    }
-    const { gather } = this.#request
-    if (gather === undefined) return
-    // What is not committed yet may still be undone.
-    const isSure = server.log.configurationIndex <= server.commitIndex
-    const voters = isSure ? server.log.voters.length : told
-    if (voters > told) listener({ type: 'replicaGathered', voters })
-    if (voters < gather) this.#watch(voters)
+    if (this.#isReady) return
+    this.#readThroughRaft(server, () => {
+      if (this.server !== server || this.#listener !== listener || this.#isReady) return
+      this.#isReady = true
+      listener({ type: 'replicaReady', recovery: this.#init.directory.recovery })
+    })
+    this.#watch()
   }
 
   #readThroughRaft(server: RaftServer, done: () => void): void {

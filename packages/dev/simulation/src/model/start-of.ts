@@ -13,11 +13,10 @@ export const isFirstUnderName = (
   return isSame && !directories.has(name)
 }
 
-/** A member that never got as far as a log repeats its first start, as the real host has it do. */
-export const firstStart = ({ start, decree, assignment }: StartReplica, { log }: Directory): StartReplica['start'] => {
+/** A member that never got as far as a log repeats its join, as the real host has it do. */
+export const firstStart = ({ start, decree }: StartReplica, { log }: Directory): StartReplica['start'] => {
   const [first] = decree.replicas
   if (start.kind !== 'restart' || log.lastIndex > 0 || first === undefined) return start
-  if (first.raftId === assignment.raftId) return { kind: 'bootstrap' }
   return { kind: 'join', addresses: [`${first.host}:${first.raftPort}`] }
 }
 

@@ -10,7 +10,7 @@ export const bornAsleep: Scenario = {
     const replicationFactor = 3 + 2 * pick(0, 1)
     return {
       nodes: pick(replicationFactor, 5),
-      config: { replicationFactor, createByFiles: true, hibernationTimeoutMs: 1_000 },
+      config: { replicationFactor, hibernationTimeoutMs: 1_000 },
     }
   },
   play: ({ world, clients, registers }) => {
@@ -43,7 +43,7 @@ export const burst: Scenario = {
   name: 'burst',
   about:
     'more sleeping databases are created at once than nodes have ports or places: none fails, and no process starts',
-  world: () => ({ nodes: 3, ports: 2, config: { maxAwake: 2, createByFiles: true } }),
+  world: () => ({ nodes: 3, ports: 2, config: { maxAwake: 2 } }),
   play: ({ world, clients }) => {
     world.boot(world.nodes.length)
     world.run(500)

@@ -11,7 +11,7 @@ import { askOperator } from './operators.js'
 export const copyWorld: Scenario['world'] = (pick) => {
   const replicationFactor = pick(0, 2) === 0 ? 5 : 3
   const config = { healthCheckIntervalMs: 1_000, hibernationTimeoutMs: 1_500, balance: false, createOnMajority: false }
-  return { nodes: replicationFactor + 2, config: { ...config, replicationFactor, createByFiles: true } }
+  return { nodes: replicationFactor + 2, config: { ...config, replicationFactor } }
 }
 
 /** The nodes with a replica of a database, by peer id. */

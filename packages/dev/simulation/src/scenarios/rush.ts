@@ -39,7 +39,7 @@ const rushIn = ({ world, registers }: Stage): void => {
 const rushWorld: Scenario['world'] = (pick) => ({
   nodes: 3,
   ports: 2 * CUSTOMERS + 20,
-  config: { createByFiles: true, maxAwake: pick(0, 1) === 0 ? 12 : 100, hibernationTimeoutMs: 2_000 },
+  config: { maxAwake: pick(0, 1) === 0 ? 12 : 100, hibernationTimeoutMs: 2_000 },
 })
 
 /** More wakes are wanted than the processors manage. */

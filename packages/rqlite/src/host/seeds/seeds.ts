@@ -1,14 +1,12 @@
 import { closeSync, openSync, readFileSync, statSync, writeFileSync, writeSync } from 'node:fs'
-import { rm, stat } from 'node:fs/promises'
+import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DATABASE_HEADER, emptyDatabase, journalModeBytes } from '@dbcluster/base'
 import { DbClusterError, type Decree, type ReplicaAssignment } from '@dbcluster/protocol'
 import { FETCHED_SEED_MAX_BYTES, type FileRequest } from '@dbcluster/protocol/internal'
-import type { ReplicaSpec, ReplicaStart } from '../../arguments/replica-spec.js'
-import { beginFirstSnapshot, completeFirstSnapshot } from '../../internals/first-snapshot.js'
-import { hostAndPort } from '../../internals/raft-peer.js'
-import { linkOrCopy, replicaFiles } from '../../internals/replica-files.js'
-import { recordMembership } from '../../process/raft-state.js'
+import type { ReplicaSpec } from '../../arguments/replica-spec.js'
+import { beginFirstSnapshot } from '../../internals/first-snapshot.js'
+import { linkOrCopy } from '../../internals/replica-files.js'
 import { type LoneStart, openAlone } from './open-alone.js'
 import { receiveSeed, type SeedPace, sendSeed } from './send-seed.js'
 
@@ -29,14 +27,6 @@ export interface SeedsInit extends Omit<LoneStart, 'signal'> {
 interface Installation {
   /** Gets the path of the complete file, and makes the replica durable. */
   readonly keep: (file: string) => Promise<void>
-  readonly signal: AbortSignal
-}
-
-/** What the caller of {@link Seeds.prepareReplica} supplies. */
-export interface SeedPreparation {
-  /** Stops any process that still uses the replica's directory. */
-  readonly stopStrays: () => Promise<void>
-  /** Aborts the preparation. The next attempt starts from the beginning. */
   readonly signal: AbortSignal
 }
 
@@ -94,35 +84,6 @@ export class Seeds {
       await this.#send(seed, others, spec, signal)
     } else return receiveSeed(spec, { file, keep: () => keep(file), pace: this.#init.pace(), signal })
     await keep(file)
-  }
-
-  /**
-   * For a decree without `byFiles`: installs the seed before a replica's first start.
-   * @returns how to start rqlited; undefined if the start was aborted
-   */
-  async prepareReplica(spec: ReplicaSpec, decree: Decree, how: SeedPreparation): Promise<ReplicaStart | undefined> {
-    const { directory, start, raftId } = spec
-    const { seed, replicas } = decree
-    const isFirst = start.kind === 'bootstrap' || start.kind === 'join'
-    if (seed === undefined || !isFirst || !replicas.some((replica) => replica.raftId === raftId)) return start
-    const { stopStrays, signal } = how
-    await stopStrays()
-    await rm(replicaFiles(directory).data, { recursive: true, force: true })
-    const voters = replicas.map(({ raftId: id, host, raftPort }) => ({ id, address: hostAndPort(host, raftPort) }))
-    const keep = async (): Promise<void> => {
-      await completeFirstSnapshot(directory, voters)
-      await recordMembership(spec)
-    }
-    try {
-      await this.check(spec, decree, signal)
-      await this.install(spec, decree, { keep, signal })
-    } catch (error) {
-      if (signal.aborted) return undefined
-      await rm(replicaFiles(directory).data, { recursive: true, force: true })
-      throw error
-    }
-    // The first replica polls the voters, and starts an election as soon as a majority is up.
-    return start.kind === 'join' ? { kind: 'restart' } : { kind: 'restart', voters }
   }
 
   /** The fraction of a seed file that this node has sent to the other replicas, from 0 to 1. Undefined if the file is not being sent. */

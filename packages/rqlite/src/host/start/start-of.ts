@@ -1,6 +1,7 @@
 import type { ReplicaAssignment } from '@dbcluster/protocol'
 import type { ReplicaStart } from '../../arguments/replica-spec.js'
 import { raftStateOf } from '../../process/raft-state.js'
+import { beganAsMember } from '../../upgrader.js'
 import type { HostedReplicaRequest } from '../replica-host.js'
 
 /** Whether the replica to start is already a member of its Raft cluster. Such a replica must already have a directory. */
@@ -9,29 +10,26 @@ export const isOfMember = ({ kind }: ReplicaStart): boolean =>
 
 /**
  * Decides how to start a replica, based on the request and on the replica's directory. A replica that is already a cluster member restarts.
- * An interrupted bootstrap or join runs again. This is safe even if the first attempt has already added the replica to the cluster.
+ * An interrupted join runs again. This is safe even if the first attempt has already added the replica to the cluster.
  * @returns undefined if the replica should have Raft state, but has none
  */
 export const startOf = async (
   { start, decree, assignment }: HostedReplicaRequest,
   directory: string,
 ): Promise<ReplicaStart | undefined> => {
-  if (start.kind === 'warm' || (start.kind === 'bootstrap' && decree.seed === undefined)) return start
+  if (start.kind === 'warm' || start.kind === 'bootstrap') return start
   const state = await raftStateOf(directory)
-  // Only a bootstrap from a seed file gets this far. A member just restarts, because it has loaded that file in an earlier start.
-  if (start.kind === 'bootstrap') return state === 'member' ? { kind: 'restart' } : start
   // Restart if the replica is already a member. An earlier join may have succeeded without the node noticing.
   if (start.kind === 'join') return state === 'member' ? { kind: 'restart' } : start
   if (state === 'member') return start
   if (state === 'absent') return undefined
-  // This replica was a member from its first moment, so its directory is damaged.
-  if (decree.byFiles && decree.replicas.some(({ raftId }) => raftId === assignment.raftId)) return undefined
   const [first] = decree.replicas
-  if (first === undefined || first.raftId === assignment.raftId) return { kind: 'bootstrap' }
+  // This replica was a member from its first moment, so its directory is damaged.
+  if (first === undefined || beganAsMember(decree, assignment.raftId)) return undefined
   return { kind: 'join', addresses: membersOf(start, assignment.raftId, first) }
 }
 
-/** Returns the addresses for retrying a join. Prefers `first`, the replica that founded the cluster. If `first` has left, uses the other voters. */
+/** Returns the addresses for retrying a join. Prefers `first`, the first replica of the decree. If `first` has left, uses the other voters. */
 const membersOf = (start: ReplicaStart, own: string, first: ReplicaAssignment): readonly string[] => {
   const voters = (start.kind === 'restart' ? start.voters : undefined) ?? []
   const present = voters.find(({ id }) => id === first.raftId)

@@ -2,16 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { Channel, type Handlers, type IpcEnd, ipcPort, type NoMethods } from '@dbcluster/base'
 import { createNodeProcessHost } from '../node-process-host.js'
 import type { ProcessExit, RunningProcess, Signal } from '../process-host.js'
-import { type EarlierReply, serveEarlierNode } from './serve-earlier-node.js'
 import type { Guarded, SpawnerMethods } from './spawner-messages.js'
-
-/** The side of a Node.js IPC channel that a child process has: `process` itself. */
-export interface SpawnerChannel {
-  /** A node that sends batches gets batches back. They are opaque JSON, and must be passed on unchanged. */
-  send?(message: EarlierReply): unknown
-  on(event: 'message', listener: (message: unknown) => void): unknown
-  on(event: 'disconnect', listener: () => void): unknown
-}
 
 /** Settings of {@link serveSpawner}. */
 export interface SpawnerInit {
@@ -31,7 +22,7 @@ const POLLS = 30
  * processes keep running and the next node adopts them. If no node starts in time, the spawner stops them, because they
  * would serve data that has been replaced elsewhere. The spawner exits after the last of them.
  */
-export const serveSpawner = (channel: SpawnerChannel, { end, isNodeThere, orphansMs = 300_000 }: SpawnerInit): void => {
+export const serveSpawner = (parent: IpcEnd, { end, isNodeThere, orphansMs = 300_000 }: SpawnerInit): void => {
   // Linux divides the processors among sessions (sched(7), autogroup). With one for each rqlited, the node would starve under load.
   const host = createNodeProcessHost({ sharesSession: true })
   const running = new Map<number, RunningProcess>()
@@ -53,11 +44,7 @@ export const serveSpawner = (channel: SpawnerChannel, { end, isNodeThere, orphan
     guard: (process) => void guarded.set(process.pid, process),
     forget: (pid) => void guarded.delete(pid),
   }
-  const node = new Channel<NoMethods, SpawnerMethods>(ipcPort(channel as unknown as IpcEnd), handlers)
-  channel.on('message', (message) => {
-    if (!Array.isArray(message))
-      void serveEarlierNode(message, handlers, (reply) => node.isClosed || channel.send?.(reply))
-  })
+  const node = new Channel<NoMethods, SpawnerMethods>(ipcPort(parent), handlers)
 
   const endOrphans = async (): Promise<void> => {
     for (const process of guarded.values()) {

@@ -3,9 +3,10 @@ import { type Decree, finalName, type ReplicaAssignment } from '@dbcluster/proto
 import { lifeIdOf } from '@dbcluster/protocol/internal'
 import type { CoreContext } from '../../context.js'
 import { highestVote, isVoid, voidDecree } from '../../network/consensus/proposal.js'
+import { isBootstrapped } from '../../upgrader.js'
 import { type Candidate, candidateOf, chooseNodes, totalCrowding } from '../placement/spread.js'
 import type { CreationState } from './creation-state.js'
-import { failedReplica, hasGathered, nodesWithoutPlace } from './generations.js'
+import { failedReplica, hasGathered } from './generations.js'
 
 /** A creation skips a node after its replica has failed to start this many times. */
 const FAILURES_PER_NODE = 2
@@ -43,7 +44,7 @@ export const decide = (context: CoreContext, creation: CreationState): Decision 
   const { onMajority, ...wanted } = aim
   const replicas = chooseReplicas(context, creation) ?? (onMajority && chooseMajority(context, creation))
   if (replicas === undefined) return 'tooFewNodes'
-  const { slot, ballot, byFiles } = round
+  const { slot, ballot } = round
   const { rqliteMajor } = context.config
   const fresh = { generation: slot.generation, ballot, clusterId: context.freshId(), ...wanted, rqliteMajor, replicas }
   const before = context.table.database(creation.name)
@@ -56,7 +57,7 @@ export const decide = (context: CoreContext, creation: CreationState): Decision 
     phase: 'reserving',
     decree: {
       ...fresh,
-      ...(byFiles && { byFiles }),
+      byFiles: true,
       ...(earlierSources && { earlierSources }),
       ...(origin && { origin }),
       ...(originId && { originId }),
@@ -68,16 +69,9 @@ export const decide = (context: CoreContext, creation: CreationState): Decision 
 
 /** Whether a reserved cluster can still form. If so, this proposer completes it, even if another node proposed it. */
 const mayGather = (context: CoreContext, { abandoned, record }: CreationState, decree: Decree): boolean => {
-  if (isVoid(decree) || abandoned.has(decree.clusterId)) return false
+  if (isVoid(decree) || isBootstrapped(decree) || abandoned.has(decree.clusterId)) return false
   if (failedReplica(record, decree) !== undefined) return false
   return decree.replicas.every(({ peerId }) => context.isLive(peerId))
-}
-
-/** Another live node has proposed this database, and its replicas wait for places. A second proposer would only disturb it. */
-export const isQueuedByAnother = (context: CoreContext, { record, aim }: CreationState): boolean => {
-  if (record === undefined || record.deleted || aim === undefined) return false
-  const isAnother = context.connected.has(record.decree.ballot.proposer)
-  return isAnother && nodesWithoutPlace(context, record, record.decree).length > 0
 }
 
 /** The offers, except those of nodes whose replica has failed too often. */

@@ -1,9 +1,8 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
-import { allPlacesTaken, PLACES_HINT } from '../place-shortage.js'
 import { chooseMajority, usableOffers } from './creation-decision.js'
 import type { CreationState } from './creation-state.js'
-import { nextGeneration, nodesWithoutPlace, otherSeeder } from './generations.js'
+import { otherSeeder } from './generations.js'
 
 /** The error when too few nodes promised or offered room. It lists why the other nodes did not. */
 export const tooFewNodes = (context: CoreContext, creation: CreationState): DbClusterError => {
@@ -96,12 +95,6 @@ export const beingSeeded = (context: CoreContext, name: string): DbClusterError 
 /** The error when no attempt has formed a cluster. */
 export const gaveUp = (context: CoreContext, creation: CreationState): DbClusterError => {
   if (otherSeeder(context, creation.name) !== undefined) return beingSeeded(context, creation.name)
-  const { record } = nextGeneration(context, creation.name)
-  const full = record === undefined ? [] : nodesWithoutPlace(context, record, record.decree)
-  if (full.length > 0) {
-    const message = `creating ${creation.name} failed: ${allPlacesTaken(context, full)}`
-    return new DbClusterError('CREATION_FAILED', message, { hint: PLACES_HINT })
-  }
   const failure = creation.failures.at(-1)
   const why = failure
     ? `${failure.error} (on ${context.labelOf(failure.peerId)})`

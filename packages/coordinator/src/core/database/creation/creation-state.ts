@@ -2,8 +2,8 @@ import type { DatabaseRecord, Decree } from '@dbcluster/protocol'
 import type { Round } from './round.js'
 import type { Seeding } from './seeding.js'
 
-/** A request that waits for a database. */
-export interface Caller {
+/** A caller, on this node or another, that waits for the creation of a database. */
+export interface CreationRequester {
   /** Undefined for a caller on another node. That node learns the outcome from the record or from `DATABASE_CREATE_ABORT`. */
   readonly askId: string | undefined
   readonly untilMs: number
@@ -34,19 +34,19 @@ export interface Caller {
 }
 
 /** Whether the caller accepts any database of the name, and not only one from its own file. */
-export const takesAny = ({ wanted }: Caller): boolean => wanted.seed === undefined
+export const takesAny = ({ wanted }: CreationRequester): boolean => wanted.seed === undefined
 
 /** What a proposer knows of a creation in progress. Its decisions and errors follow from this. */
 export interface CreationState {
   readonly name: string
   /** What the first caller wants. */
-  readonly wanted: Caller['wanted'] | undefined
+  readonly wanted: CreationRequester['wanted'] | undefined
   readonly seeding: Seeding | undefined
   /**
    * The options for the new database; undefined after a failure. The proposer then closes the generation, unless a majority has
    * already chosen its cluster.
    */
-  readonly aim: Caller['wanted'] | undefined
+  readonly aim: CreationRequester['wanted'] | undefined
   /** The record of the generation that is being created, if there is one yet. */
   readonly record: DatabaseRecord | undefined
   /** The replicas that failed to start, oldest first. */

@@ -4,10 +4,10 @@ import type { CallerResult } from '../../caller-requests.js'
 import type { CoreContext } from '../../context.js'
 import { isVoid } from '../../network/consensus/proposal.js'
 import type { Health } from '../../network/health.js'
-import { chooseReplicas, decide, isQueuedByAnother, wouldSpreadBetter } from './creation-decision.js'
+import { chooseReplicas, decide, wouldSpreadBetter } from './creation-decision.js'
 import { appliesToAll, beingSeeded, cancelled, gaveUp, tooFewNodes, undecided } from './creation-errors.js'
-import { type Caller, type CreationState, takesAny } from './creation-state.js'
-import { failedReplica, hasGathered, nextGeneration, nodesWithoutPlace, otherSeeder, timeOfEnd } from './generations.js'
+import { type CreationRequester, type CreationState, takesAny } from './creation-state.js'
+import { failedReplica, hasGathered, nextGeneration, otherSeeder, timeOfEnd } from './generations.js'
 import { Round } from './round.js'
 import { tooLateToSeed } from './seeding.js'
 
@@ -20,7 +20,7 @@ const LOADING_GRACE_MS = 10 * 60_000
 interface CreationComponents {
   readonly context: CoreContext
   readonly health: Pick<Health, 'isSomebodyExpected' | 'misses'>
-  answer(caller: Caller, result: CallerResult<'ensure'>): void
+  answer(caller: CreationRequester, result: CallerResult<'ensure'>): void
 }
 
 /**
@@ -29,9 +29,9 @@ interface CreationComponents {
  */
 export class Creation implements CreationState {
   readonly name: string
-  callers: Caller[]
-  readonly wanted: Caller['wanted'] | undefined
-  readonly seeding: Caller['seeding']
+  callers: CreationRequester[]
+  readonly wanted: CreationRequester['wanted'] | undefined
+  readonly seeding: CreationRequester['seeding']
   /** Why the creation was given up. The callers get this error only when it is certain that their cluster cannot be chosen. */
   givenUp: DbClusterError | undefined
   /** Whether this proposer has finished. Callers that still wait move to a new creation, for the next generation. */
@@ -52,17 +52,15 @@ export class Creation implements CreationState {
   /** The limit up to which `#untilMs` is extended while replicas load a file. */
   readonly #loadingUntilMs: number
   /** The callers that were waiting when the creation was given up. Later callers without a file wait for the next generation. */
-  #failedFor: readonly Caller[] | undefined
-  /** Whether this proposer has published a decree, so that replicas may be running. */
+  #failedFor: readonly CreationRequester[] | undefined
+  /** Whether this proposer has published a decree, so that replicas may exist. */
   #isPublished = false
-  /** Whether a replica waited for a place at the last check. `gatherMs` starts to count only when no replica waits. */
-  #awaitsPlaces = false
   readonly #context: CoreContext
   readonly #health: CreationComponents['health']
   readonly #reply: CreationComponents['answer']
 
   /** @param callers a caller with a file must be first. With no callers, the proposer only closes the generation */
-  constructor({ context, health, answer }: CreationComponents, name: string, callers: Caller[]) {
+  constructor({ context, health, answer }: CreationComponents, name: string, callers: CreationRequester[]) {
     const [first] = callers
     this.#context = context
     this.#health = health
@@ -76,7 +74,7 @@ export class Creation implements CreationState {
     this.round = new Round(context, name)
   }
 
-  get aim(): Caller['wanted'] | undefined {
+  get aim(): CreationRequester['wanted'] | undefined {
     return this.givenUp === undefined ? this.wanted : undefined
   }
 
@@ -92,8 +90,7 @@ export class Creation implements CreationState {
     const { name, attempt, aim, round } = this
     if (!this.#context.admitted) return this.#fail(this.#context.notAdmitted(`create ${name}`))
     if (this.seeding?.hasTwin) this.#extend()
-    const isQueued = isQueuedByAnother(this.#context, this)
-    if (isPatient || otherSeeder(this.#context, name) !== undefined || isQueued) return this.#wait()
+    if (isPatient || otherSeeder(this.#context, name) !== undefined) return this.#wait()
     const purpose = aim === undefined ? 'void' : 'create'
     const about = { database: name, generation: round.slot.generation, round: round.ballot.round, attempt, purpose }
     this.#context.log('debug', 'Proposing a database', about)
@@ -140,7 +137,7 @@ export class Creation implements CreationState {
     }
     const refusal = this.aim && seeding?.refusal
     const isLate = this.#context.nowMs >= this.#phaseUntilMs
-    // An overtaken proposer usually waits. It retries at once only in its first attempt, and only if all its replicas have joined.
+    // An overtaken proposer usually waits. It retries at once only in its first attempt, and only if all its replicas have their files.
     const isFirst = phase === 'establishing' && attempt === 0
     if (nextGeneration(this.#context, name).generation > slot.generation) this.#end(this.givenUp ?? refusal)
     else if (refusal !== undefined) this.#fail(refusal)
@@ -189,7 +186,7 @@ export class Creation implements CreationState {
   }
 
   /**
-   * Publishes a decree that a majority has voted for. After a reserving vote, the replicas may start. An establishing vote is
+   * Publishes a decree that a majority has voted for. After a reserving vote, the nodes may write the replicas. An establishing vote is
    * final: the new cluster now replaces any existing database of the name.
    */
   #publish(decree: Decree): void {
@@ -218,11 +215,8 @@ export class Creation implements CreationState {
     // Without `ifEmpty` in the decree, the seal cannot be undone. So request it only after the cluster has formed.
     const awaitsSeal = (isGathered || decree.ifEmpty) && this.seeding?.awaitsSeal(decree)
     if (isGathered && !awaitsSeal) return this.#ask('establishing', decree)
-    const hasWaited = this.#awaitsPlaces
-    this.#awaitsPlaces = nodesWithoutPlace(this.#context, record, decree).length > 0
     if (failed !== undefined) this.failures.push(failed)
     else if (record?.decree.clusterId !== decree.clusterId) return this.#wait()
-    else if ((hasWaited || this.#awaitsPlaces) && nowMs < this.#untilMs) return this.#waitUntil(nowMs + config.gatherMs)
     else if (!isLate) return
     else if (isLoading && nowMs < this.#untilMs) return this.#waitUntil(nowMs + config.gatherMs)
     this.abandoned.add(decree.clusterId)
@@ -249,7 +243,7 @@ export class Creation implements CreationState {
     if (wanted !== undefined)
       this.#context.log('warn', 'Database creation failed', { database: name, error: error.message })
     if (!this.#isPublished || !this.#context.admitted) return this.#end(error)
-    // Replicas may be running. Another round either closes the generation, which frees them and their ports, or finds that the
+    // Replicas may exist. Another round either closes the generation, which frees them and their ports, or finds that the
     // cluster was chosen after all.
     this.givenUp = error
     this.#failedFor = [...this.callers]
@@ -269,7 +263,7 @@ export class Creation implements CreationState {
     if (error !== undefined) this.#answer((caller) => failed.includes(caller), { ok: false, error })
   }
 
-  #answer(isMeant: (caller: Caller) => boolean, result: CallerResult<'ensure'>): void {
+  #answer(isMeant: (caller: CreationRequester) => boolean, result: CallerResult<'ensure'>): void {
     for (const caller of this.callers.filter(isMeant)) this.#reply(caller, result)
     this.callers = this.callers.filter((caller) => !isMeant(caller))
   }

@@ -1,12 +1,12 @@
 import { wantedReplicas } from '@dbcluster/metadata'
-import { type Accepted, type DatabaseRecord, DbClusterError, finalName, type NodeMessageOf } from '@dbcluster/protocol'
+import { type Accepted, DbClusterError, finalName, type NodeMessageOf } from '@dbcluster/protocol'
 import type { CallerRequest, CallerResult } from '../../caller-requests.js'
 import { type CoreContext, Part } from '../../context.js'
 import type { Leases } from '../../network/consensus/leases.js'
 import type { Health } from '../../network/health.js'
 import { Creation } from './creation.js'
 import { beingSeeded } from './creation-errors.js'
-import type { Caller } from './creation-state.js'
+import type { CreationRequester } from './creation-state.js'
 import type { FirstWakes } from './first-wakes.js'
 import { nextGeneration, otherSeeder } from './generations.js'
 import { Seeding } from './seeding.js'
@@ -116,11 +116,6 @@ export class Creations extends Part {
     creation.hasNews = true
   }
 
-  /** Whether a request on this node still has to seal the database that this successor will replace. */
-  lacksSeal({ name, decree }: DatabaseRecord): boolean {
-    return this.context.usable(finalName(name)) !== undefined && this.of(name)?.seeding?.lacksSeal(decree) === true
-  }
-
   /**
    * Ends an unfinished creation: establishes the cluster of this record if it may be chosen, else closes its generation.
    * @param recordName of a database or of its successor
@@ -167,7 +162,7 @@ export class Creations extends Part {
     }
   }
 
-  #begin(name: string, callers: Caller[]): Creation {
+  #begin(name: string, callers: CreationRequester[]): Creation {
     const answer = this.#onOutcome.bind(this)
     const creation = new Creation({ context: this.context, health: this.#components.health, answer }, name, callers)
     this.#running.set(name, creation)
@@ -175,7 +170,7 @@ export class Creations extends Part {
   }
 
   /** @returns the creation that begins with this caller; undefined if one is running */
-  #join(name: string, caller: Caller): Creation | undefined {
+  #join(name: string, caller: CreationRequester): Creation | undefined {
     const running = this.#running.get(name)
     if (running === undefined) return this.#begin(name, [caller])
     running.callers.push(caller)
@@ -183,7 +178,7 @@ export class Creations extends Part {
   }
 
   /** Creates a caller with this node's configuration for new databases. */
-  #callerOf(askId: string | undefined): Caller {
+  #callerOf(askId: string | undefined): CreationRequester {
     const { replicationFactor, foreignKeys, creationTimeoutMs, createOnMajority: onMajority } = this.context.config
     const wanted = { replicationFactor, foreignKeys, ...(onMajority && { onMajority }) }
     return { askId, wake: false, untilMs: this.context.nowMs + creationTimeoutMs, wanted }
@@ -200,7 +195,7 @@ export class Creations extends Part {
     return Math.min(wantedReplicas(replaced), Math.max(replicationFactor, this.context.liveMembers().length))
   }
 
-  #onOutcome({ askId, wake, seeding }: Caller, result: CallerResult<'ensure'>): void {
+  #onOutcome({ askId, wake, seeding }: CreationRequester, result: CallerResult<'ensure'>): void {
     const { nowMs, config } = this.context
     const untilMs = nowMs + config.creationTimeoutMs + (seeding?.request.bytes ?? 0) / SEED_BYTES_PER_MS
     if (askId === undefined) return

@@ -34,8 +34,7 @@ export class FirstWakes extends Part {
 
   add(creator: Creator): void {
     const { context } = this
-    const { askId, record, wake } = creator
-    if (!record.decree.byFiles) return this.#answer(askId, record)
+    const { record, wake } = creator
     // A replica that wakes has the record, and reports that.
     const aware = [context.self.peerId, ...(wake ? effectiveReplicas(record).map(({ peerId }) => peerId) : [])]
     const unaware = new Set(context.liveMembers().filter((peerId) => !aware.includes(peerId)))

@@ -28,12 +28,12 @@ export const nextGeneration = ({ table }: CoreContext, name: string): NextGenera
   return { ...target, generation: successor.decree.generation, record: successor }
 }
 
-/** Whether all replicas of this decree exist: each has its files, or the replica that bootstraps has seen all voters. */
-export const hasGathered = (record: DatabaseRecord | undefined, decree: Decree): boolean => {
-  const states = decree.replicas.map(({ peerId }) => record?.replicas[peerId]?.value)
-  const own = states.map((state) => (state?.clusterId === decree.clusterId ? state : undefined))
-  return decree.byFiles ? own.every((state) => state?.status === 'stopped') : (own[0]?.voters ?? 0) >= own.length
-}
+/** Whether all replicas of this decree have their files. */
+export const hasGathered = (record: DatabaseRecord | undefined, decree: Decree): boolean =>
+  decree.replicas.every(({ peerId }) => {
+    const state = record?.replicas[peerId]?.value
+    return state?.clusterId === decree.clusterId && state.status === 'stopped'
+  })
 
 /** A node of this decree that reports a failed replica, and the reason. */
 export const failedReplica = (
@@ -47,13 +47,6 @@ export const failedReplica = (
   }
   return undefined
 }
-
-/** The live nodes on which a replica of this decree waits for a place. */
-export const nodesWithoutPlace = (context: CoreContext, record: DatabaseRecord | undefined, decree: Decree): string[] =>
-  decree.replicas.flatMap(({ peerId }) => {
-    const state = record?.replicas[peerId]?.value
-    return state?.clusterId === decree.clusterId && state.waits === true && context.isLive(peerId) ? peerId : []
-  })
 
 /**
  * The other node that is creating this database from a file, if it is live and no replica has failed. This node must wait for it,

@@ -20,8 +20,6 @@ type Question = 'promising' | 'reserving' | 'establishing'
 export class Round {
   readonly slot: NextGeneration
   readonly ballot: Ballot
-  /** Whether a cluster that this round proposes is created by files. */
-  readonly byFiles: boolean
   phase: 'waiting' | 'gathering' | Question = 'waiting'
   decree: Decree | undefined
   /** The answers to the question of this phase. */
@@ -39,7 +37,6 @@ export class Round {
   constructor(context: CoreContext, name: string, highest?: Ballot) {
     this.#context = context
     this.#name = name
-    this.byFiles = context.config.createByFiles === true
     this.slot = nextGeneration(context, name)
     this.#epoch = context.roster?.epoch ?? 0
     const known = memoryOf(context.acceptors.get(name), this.slot.generation)
@@ -57,7 +54,7 @@ export class Round {
     this.tally = new Tally()
     this.#askedAgain = new Set()
     const { rqliteMajor } = this.#context.config
-    const portless = this.byFiles && seedBytes <= FETCHED_SEED_MAX_BYTES
+    const portless = seedBytes <= FETCHED_SEED_MAX_BYTES
     this.#question =
       decree === undefined
         ? { type: 'DATABASE_CREATE_REQUEST', ...this.#key, rqliteMajor, ...(portless && { portless }) }

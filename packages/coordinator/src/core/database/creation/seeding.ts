@@ -71,11 +71,6 @@ export class Seeding {
     this.#sealed = Math.max(this.#sealed, sealed)
   }
 
-  /** Whether the caller still has to seal the existing database for this decree. */
-  lacksSeal({ generation }: Decree): boolean {
-    return this.#sealed !== generation
-  }
-
   /** Whether the new cluster still waits for the seal of the existing database. If so, this asks the caller to seal it. */
   awaitsSeal({ generation, ifEmpty }: Decree): boolean {
     const record = this.#context.usable(this.request.name)

@@ -53,7 +53,7 @@ export class Voting extends Part {
     const forming = this.context.table.database(
       message.after === undefined ? message.name : successorName(message.name),
     )
-    if (forming?.decree.byFiles && !forming.deleted) this.context.sendRecords(from, [forming])
+    if (forming?.deleted === false) this.context.sendRecords(from, [forming])
     const { leases } = this.#components
     leases.onVote(message, memory.accepted?.decree)
     const answer = (room: Partial<NodeMessageOf<'DATABASE_CREATE_RESPONSE'>>): void => {

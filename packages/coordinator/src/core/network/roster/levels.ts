@@ -30,7 +30,7 @@ const NAMED_MAX = 8
 const START_ADVICE =
   'start those nodes with this release, or remove those that will not come back with `dbcluster node forget` (docs/upgrading.md)'
 
-/** Programs of earlier releases describe their node with an older level, or none. This code works at `OLDEST_LEVEL` at least. */
+/** A description may name no level, as in the README's example. This code works at `OLDEST_LEVEL` at least. */
 export const withLevel = (info: NodeInfo): NodeInfo => {
   const { version, level } = readVersion(info.version)
   return level >= OLDEST_LEVEL ? info : { ...info, version: announceVersion(version, OLDEST_LEVEL) }

@@ -14,7 +14,6 @@ export class ClusterRecord {
   readonly clusterId: string
   readonly recovery: number
   readonly name: string
-  bootstraps = 0
   /** The most voters that were ever in its committed configuration. */
   peakVoters = 0
   /** The members whose disks were set back together with a majority. */
@@ -135,7 +134,6 @@ export class ClusterRecord {
       this.#onBroken('I1 one recovery', `${this.name}: ${this.#survivor} and ${survivor} both went on alone`)
     this.#survivor = survivor
     this.#copyTerm = before === undefined ? 0 : before.#copyTerm
-    this.bootstraps = before?.bootstraps ?? 0
     this.peakVoters = before?.peakVoters ?? 0
     this.#committed.length = 0
     this.#committed.push(...log.entries())
