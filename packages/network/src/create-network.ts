@@ -1,6 +1,6 @@
 import { Mutex } from '@dbcluster/base/portable'
+import type { Logger } from '@dbcluster/protocol'
 import { type NetworkInit, resolveConfig } from './config.js'
-import type { NetworkComponents } from './deprecated.js'
 import { startHost, stopHost } from './host/host.js'
 import type { Network } from './network.js'
 import { Parts } from './parts.js'
@@ -12,9 +12,9 @@ import { usableAddresses } from './peers/address-book.js'
  */
 export const createNetwork =
   (init: NetworkInit) =>
-  ({ logger, datastore }: NetworkComponents): Network => {
+  ({ logger }: { readonly logger: Logger }): Network => {
     const config = resolveConfig(init)
-    const parts = new Parts(config, logger, datastore)
+    const parts = new Parts(config, logger)
     const { addresses, connections, health, protocols, redialer, requests, gossip } = parts
     const want = (peerId: string, multiaddrs: readonly string[]): void => {
       if (peerId === parts.self) return
@@ -58,7 +58,6 @@ export const createNetwork =
       onHealthChanged: (listener) => parts.healthChanged.add(listener),
       stats: () => ({
         ...parts.counts,
-        peersShutOut: parts.counts.peersBanned,
         connections: connections.all().length,
         requestsInFlight: requests.inFlight,
       }),

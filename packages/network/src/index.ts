@@ -4,14 +4,6 @@ import './polyfill.js'
 export { decodeMessage, encodeMessage } from '@dbcluster/protocol'
 export type { NetworkInit } from './config.js'
 export { createNetwork } from './create-network.js'
-export {
-  ADMISSION_PROTOCOL,
-  type AllowOptions,
-  type GossipHandler,
-  type GossipMessage,
-  NETWORK_KEY_BYTES,
-  type NetworkComponents,
-} from './deprecated.js'
 export { type EntranceRequest, requestAtEntrance } from './entrance/request-at-entrance.js'
 export type { Entrance } from './entrance/serve-entrance.js'
 export { generateIdentity, peerIdOf } from './identity.js'
@@ -21,7 +13,6 @@ export type {
   IncomingMessage,
   IncomingRequest,
   MessageHandler,
-  MismatchCause,
   Network,
   NetworkStats,
   PeerHealth,

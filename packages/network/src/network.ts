@@ -56,12 +56,7 @@ export interface PeerHealth {
   readonly silent?: true
   /** When it last answered, by the wall clock. */
   readonly lastSeenAt: Date | undefined
-  /** @deprecated Use `lastSeenAt`. Milliseconds since this host was made, on a clock that never jumps. */
-  readonly lastSeenMs?: number | undefined
 }
-
-/** Why no connection is possible: the peer seems to have another network key, or it is a node of an incompatible version. */
-export type MismatchCause = 'key' | 'version'
 
 /** Counters of a host, from 0 when it is made. */
 export interface NetworkCounts {
@@ -91,8 +86,6 @@ export interface NetworkStats extends Readonly<NetworkCounts> {
   readonly connections: number
   /** Requests of this host without an answer yet. */
   readonly requestsInFlight: number
-  /** @deprecated Use `peersBanned`. */
-  readonly peersShutOut: number
 }
 
 /** A host of the network. Everything but the transport may be called before `start()` and after `stop()`. */
@@ -117,8 +110,8 @@ export interface Network {
   /** Of a node: members, once both sides have proven themselves. */
   onPeerConnected(listener: (peerId: string) => void): () => void
   onPeerDisconnected(listener: (peerId: string) => void): () => void
-  /** Called with the address whenever the other side of a new connection does not seem to have our network key, or our version. */
-  onKeyMismatch(listener: (address: string, cause: MismatchCause) => void): () => void
+  /** Called with the address whenever the other side of a new connection does not seem to have our network key. */
+  onKeyMismatch(listener: (address: string) => void): () => void
 
   /**
    * Gossips to the subscribers of a topic, at most once each. Resolves with the number of peers it was sent to.

@@ -8,10 +8,9 @@ import { GuestMemory } from './connections/guest-memory.js'
 import { Redialer } from './connections/redialer.js'
 import { Seeker } from './connections/seeker.js'
 import { SilenceWatcher } from './connections/silence-watcher.js'
-import type { NetworkComponents } from './deprecated.js'
 import { Gossip } from './gossip/gossip.js'
 import { Listeners } from './listeners.js'
-import type { MismatchCause, NetworkCounts, PeerHealth } from './network.js'
+import type { NetworkCounts, PeerHealth } from './network.js'
 import { AddressBook } from './peers/address-book.js'
 import { Mismatches } from './peers/mismatches.js'
 import { Violations } from './peers/violations.js'
@@ -26,7 +25,6 @@ import { Requests } from './requests/requests.js'
 export class Parts {
   readonly config: NetworkConfig
   readonly logger: Logger
-  readonly datastore: NetworkComponents['datastore']
   /** Our own peer id. */
   readonly self: string
   readonly counts: NetworkCounts = {
@@ -46,7 +44,7 @@ export class Parts {
   readonly connected: Listeners<[peerId: string]>
   readonly disconnected: Listeners<[peerId: string]>
   readonly healthChanged: Listeners<[peerId: string, health: PeerHealth]>
-  readonly keyMismatch: Listeners<[address: string, cause: MismatchCause]>
+  readonly keyMismatch: Listeners<[address: string]>
 
   // Peers: where they are, who they are, and how they do.
   readonly addresses = new AddressBook()
@@ -66,8 +64,7 @@ export class Parts {
   readonly memory: GuestMemory = new GuestMemory(this)
   readonly gossip: Gossip = new Gossip(this)
 
-  constructor(config: NetworkConfig, logger: Logger, datastore?: NetworkComponents['datastore']) {
-    this.datastore = datastore
+  constructor(config: NetworkConfig, logger: Logger) {
     this.config = config
     this.logger = logger
     this.self = peerIdFromPrivateKey(config.privateKey).toString()

@@ -36,8 +36,8 @@ export class NodeTransport implements Transport {
   readonly #locator: Locator
   readonly #levels: NodeLevels
   readonly #closing = new Cancellation()
-  /** Addresses of nodes that do not seem to have our network key or version; none once a node is connected. */
-  readonly #mismatches = new Map<string, string>()
+  /** Addresses of nodes that do not seem to have our network key; none once a node is connected. */
+  readonly #mismatches = new Set<string>()
   readonly #isSilent = (peerId: string): boolean => this.network.health(peerId).silent === true
   #starting: Promise<void> | undefined
   #started = false
@@ -52,7 +52,7 @@ export class NodeTransport implements Transport {
     this.#router = new Router(this.#placements, () => network.connectedPeers(), this.#isSilent)
     this.#locator = new Locator(nodes, this.#placements, this.#closing)
     this.#levels = new NodeLevels(nodes)
-    network.onKeyMismatch((address, cause) => this.#mismatches.set(address, cause))
+    network.onKeyMismatch((address) => this.#mismatches.add(address))
     network.onPeerDisconnected((peerId) => nodes.takingRaw.delete(peerId))
     network.onPeerConnected(() => {
       this.#wasConnected = true
@@ -220,17 +220,10 @@ export class NodeTransport implements Transport {
     const error = deadline.error('connect', false)
     if (error.code === 'CANCELLED') return error
     const peers = this.#config.bootstrapPeers
-    const [old] = [...this.#mismatches].find(([, cause]) => cause === 'version') ?? []
-    if (old !== undefined) {
-      const text = `the node at ${old} runs an incompatible version: the first release (0.1.0, commit 01cdc4c)`
-      return new DbClusterError('NETWORK_MISMATCH', text, {
-        hint: 'upgrade the nodes before their applications and gateways; see docs/upgrading.md',
-      })
-    }
     if (this.#mismatches.size > 0) {
       return new DbClusterError(
         'NETWORK_MISMATCH',
-        `the network key is probably wrong: ${[...this.#mismatches.keys()].join(', ')} closed the connection at its first bytes`,
+        `the network key is probably wrong: ${[...this.#mismatches].join(', ')} closed the connection at its first bytes`,
         {
           hint: 'use the network.key of a node of that network. `dbcluster keys show` prints the fingerprint of a key, to compare two',
         },

@@ -4,7 +4,6 @@ import type { Connection, Libp2p, Stream } from '@libp2p/interface'
 import { BOUNDS } from '../bounds.js'
 import type { NetworkConfig } from '../config.js'
 import type { Authors } from '../peers/authors.js'
-import type { Mismatches } from '../peers/mismatches.js'
 import type { Violations } from '../peers/violations.js'
 import { ADMISSION_PROTOCOL, type HandshakeInit, ProofError, proveAsDialer, proveAsListener } from './handshake.js'
 import type { MemberKeys } from './member-keys.js'
@@ -29,7 +28,6 @@ interface Entry {
 export interface AdmissionParts {
   readonly config: NetworkConfig
   readonly self: string
-  readonly mismatches: Mismatches
   readonly violations: Violations
   readonly gossip: { readonly authors: Authors }
   readonly connections: { gained(peerId: string): void; lost(peerId: string): void }
@@ -137,11 +135,6 @@ export class Admission {
   async #answer(stream: Stream, connection: Connection, keys: MemberKeys): Promise<void> {
     const entry = this.#entries.get(connection.id)
     if (entry === undefined || entry.proven) return stream.abort(new Error('proven already'))
-    if (this.#parts.mismatches.isFirstRelease(connection)) {
-      // Its messages between nodes differ from ours. It is not banned: it comes back upgraded, with the same peer id.
-      this.#parts.mismatches.report(connection.remoteAddr.toString(), 'version')
-      return this.#refuse(entry, new Error('it is a node of an incompatible version'))
-    }
     const signal = AbortSignal.timeout(BOUNDS.admissionTimeoutMs)
     try {
       const run = await proveAsListener(this.#handshake(entry, { stream, keys, signal }), () => {

@@ -56,11 +56,11 @@ export const stopHost = async ({
   await libp2p.stop()
 }
 
-const hostOptions = ({ config, limit, mismatches, seeker, datastore }: Parts): Libp2pOptions => ({
+const hostOptions = ({ config, limit, mismatches, seeker }: Parts): Libp2pOptions => ({
   start: false,
   privateKey: config.privateKey,
   nodeInfo: { name: 'dbcluster', userAgent: 'dbcluster' },
-  datastore: datastore ?? new BoundedDatastore(BOUNDS.notedPeers),
+  datastore: new BoundedDatastore(BOUNDS.notedPeers),
   addresses: {
     listen: [...config.listenAddresses],
     announce: [...config.announceAddresses],
@@ -76,8 +76,7 @@ const hostOptions = ({ config, limit, mismatches, seeker, datastore }: Parts): L
         key: entrance.key,
         serve: (connection) => serveEntrance(entrance, connection, config.privateKey),
       })),
-    onMismatch: (address) => mismatches.report(address, 'key'),
-    onFirstRelease: (connection) => mismatches.onFirstRelease(connection),
+    onMismatch: (address) => mismatches.report(address),
   }),
   connectionGater: {
     ...limit.gater(),
@@ -93,7 +92,7 @@ const hostOptions = ({ config, limit, mismatches, seeker, datastore }: Parts): L
     inboundUpgradeTimeout: BOUNDS.dialTimeoutMs,
     addressDialTimeout: BOUNDS.dialTimeoutMs,
     reconnectRetries: 0,
-    // The given order stays, so a peer's name comes before its IP addresses. Earlier releases announce loopback first.
+    // The given order stays, so a peer's name comes before its IP addresses.
     addressSorter: (one, other) => loopbackLast(one.multiaddr, other.multiaddr),
     maxPeerAddrsToDial: 2 * BOUNDS.addressesPerPeer,
   },

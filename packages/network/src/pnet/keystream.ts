@@ -1,5 +1,4 @@
 import { type Cipher, createCipheriv } from 'node:crypto'
-import { xsalsa20 } from '@noble/ciphers/salsa.js'
 
 /** Length of a nonce, which is the first counter block of AES-CTR. */
 export const NONCE_BYTES = 16
@@ -24,36 +23,5 @@ export class Keystream {
     const rest = data.subarray(covered.length)
     this.#left -= covered.length
     return rest.length === 0 ? covered : Buffer.concat([covered, rest])
-  }
-}
-
-/** Length of a nonce of the first release. */
-export const FIRST_NONCE_BYTES = 24
-
-const BLOCK_BYTES = 64
-
-/**
- * One direction of a connection with a peer of the first release: XSalsa20 over all of its bytes.
- * @see https://github.com/libp2p/specs/blob/master/pnet/Private-Networks-PSK-V1.md
- */
-export class FirstKeystream {
-  readonly #key: Uint8Array
-  readonly #nonce: Uint8Array
-  #position = 0
-
-  constructor(key: Uint8Array, nonce: Uint8Array) {
-    this.#key = key
-    this.#nonce = nonce
-  }
-
-  /** Encrypts or decrypts the next chunk. @throws Error after 256 GiB, where the keystream ends */
-  apply(data: Uint8Array): Uint8Array {
-    // The cipher can only begin at the start of a block.
-    const skipped = this.#position % BLOCK_BYTES
-    const blocks = new Uint8Array(skipped + data.length)
-    blocks.set(data, skipped)
-    xsalsa20(this.#key, this.#nonce, blocks, blocks, (this.#position - skipped) / BLOCK_BYTES)
-    this.#position += data.length
-    return blocks.subarray(skipped)
   }
 }

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import type { AbortOptions, ConnectionProtector, MessageStream, MultiaddrConnection } from '@libp2p/interface'
 import { byteStream } from '@libp2p/utils'
 import { BOUNDS } from '../bounds.js'
-import { FIRST_NONCE_BYTES, FirstKeystream, Keystream, NONCE_BYTES } from './keystream.js'
+import { Keystream, NONCE_BYTES } from './keystream.js'
 import { ProtectedConnection } from './protected-connection.js'
 
 /** What every libp2p connection begins with, in both directions: a length and multistream-select's name. */
@@ -23,15 +23,13 @@ export interface PrivateNetworkInit {
   readonly detours?: () => readonly Detour[]
   /** The other side at this address doesn't seem to have the same key. */
   readonly onMismatch?: (address: string) => void
-  /** The other side is of the first release. An inbound connection goes on with its cipher; an outbound one fails. */
-  readonly onFirstRelease?: (connection: MultiaddrConnection) => void
 }
 
 /**
  * Each side sends a nonce. Then it encrypts its first 4 KiB with AES under the network key, so only holders of that key
  * can connect. Noise protects all data inside. While operators exchange the key, the side that accepts a connection
  * finds out which accepted key the other side uses, and answers with the same one. So the side that connects needs only
- * one key. It also recognises a peer of the first release by its longer nonce, and answers with that release's cipher.
+ * one key.
  */
 export const privateNetwork = (init: PrivateNetworkInit) => (): ConnectionProtector => ({
   async protect(stream: MessageStream, options: AbortOptions = {}): Promise<MessageStream> {
@@ -49,21 +47,14 @@ export const privateNetwork = (init: PrivateNetworkInit) => (): ConnectionProtec
   },
 })
 
-/** A cipher, and the length of its nonces. */
-const CURRENT = { Cipher: Keystream, nonceBytes: NONCE_BYTES }
-const FIRST = { Cipher: FirstKeystream, nonceBytes: FIRST_NONCE_BYTES }
-type Scheme = typeof CURRENT | typeof FIRST
-
 /** The exchange of nonces on one connection. */
 class Handshake {
   readonly #init: PrivateNetworkInit
   readonly #connection: MultiaddrConnection
   readonly #signal: AbortSignal
   readonly #bytes: ReturnType<typeof byteStream<MultiaddrConnection>>
-  /** Only a peer of the first release gets all of it. */
-  readonly #nonce = new Uint8Array(randomBytes(FIRST_NONCE_BYTES))
+  readonly #nonce = new Uint8Array(randomBytes(NONCE_BYTES))
   #received = new Uint8Array(0)
-  #detours: readonly Detour[] = []
 
   constructor(init: PrivateNetworkInit, connection: MultiaddrConnection, signal: AbortSignal) {
     this.#init = init
@@ -74,40 +65,31 @@ class Handshake {
 
   async dial(): Promise<ProtectedConnection> {
     await this.#exchangeNonces()
-    // A later release sends nothing after its nonce before it has our first bytes.
-    if (this.#received.length !== FIRST_NONCE_BYTES) return this.#establish(CURRENT, this.#init.keys[0])
-    this.#init.onFirstRelease?.(this.#connection)
-    throw new Error('the other side is a node of an incompatible version: the first release of dbcluster')
+    return this.#establish(this.#init.keys[0])
   }
 
   async accept(): Promise<ProtectedConnection> {
-    this.#detours = this.#init.detours?.() ?? []
+    const detours = this.#init.detours?.() ?? []
+    const keys = [...this.#init.keys, ...detours.map(({ key }) => key)]
     await this.#exchangeNonces()
-    await this.#receive(FIRST_NONCE_BYTES).catch(() => undefined)
-    // The first release now waits for the rest of our nonce. A later one with another key has sent more, and must get
-    // nothing: it recognises the wrong key by our silence.
-    const isFirst = this.#received.length === FIRST_NONCE_BYTES && this.#findKey(CURRENT) === undefined
-    if (isFirst) await this.#bytes.write(this.#nonce.subarray(NONCE_BYTES), { signal: this.#signal })
-    const scheme = isFirst ? FIRST : CURRENT
-    const key = await this.#receive(scheme.nonceBytes + HELLO.length).then(
-      () => this.#findKey(scheme),
+    const key = await this.#receive(NONCE_BYTES + HELLO.length).then(
+      () => this.#findKey(keys),
       () => undefined,
     )
     if (key === undefined) {
       // A peer that was only too slow has sent no wrong byte.
-      if (this.#connection.status === 'open' && this.#findKey(scheme) === undefined) this.#onMismatch()
+      if (this.#connection.status === 'open' && this.#findKey(keys) === undefined) this.#onMismatch()
       throw new Error('network key mismatch suspected: the other side did not begin as libp2p does')
     }
-    if (isFirst) this.#init.onFirstRelease?.(this.#connection)
-    const connection = this.#establish(scheme, key)
-    const detour = this.#detours.find((candidate) => candidate.key === key)
+    const connection = this.#establish(key)
+    const detour = detours.find((candidate) => candidate.key === key)
     if (detour === undefined) return connection
     await detour.serve(connection)
     throw new Error('the connection was not for libp2p')
   }
 
   async #exchangeNonces(): Promise<void> {
-    await this.#bytes.write(this.#nonce.subarray(0, NONCE_BYTES), { signal: this.#signal })
+    await this.#bytes.write(this.#nonce, { signal: this.#signal })
     await this.#receive(NONCE_BYTES)
   }
 
@@ -121,19 +103,17 @@ class Handshake {
   }
 
   /** The key under which the bytes after the nonce begin as libp2p does, as far as they have arrived. */
-  #findKey(scheme: Scheme): Uint8Array | undefined {
-    const { Cipher, nonceBytes } = scheme
-    const keys = [...this.#init.keys, ...(scheme === CURRENT ? this.#detours.map(({ key }) => key) : [])]
-    const nonce = this.#received.subarray(0, nonceBytes)
-    const hello = this.#received.subarray(nonceBytes, nonceBytes + HELLO.length)
-    return keys.find((key) => HELLO.subarray(0, hello.length).equals(new Cipher(key, nonce).apply(hello)))
+  #findKey(keys: readonly Uint8Array[]): Uint8Array | undefined {
+    const nonce = this.#received.subarray(0, NONCE_BYTES)
+    const hello = this.#received.subarray(NONCE_BYTES, NONCE_BYTES + HELLO.length)
+    return keys.find((key) => HELLO.subarray(0, hello.length).equals(new Keystream(key, nonce).apply(hello)))
   }
 
-  #establish({ Cipher, nonceBytes }: Scheme, key: Uint8Array): ProtectedConnection {
+  #establish(key: Uint8Array): ProtectedConnection {
     const connection = this.#bytes.unwrap()
-    if (this.#received.length > nonceBytes) connection.unshift(this.#received.subarray(nonceBytes))
-    const inbound = new Cipher(key, this.#received.subarray(0, nonceBytes))
-    const outbound = new Cipher(key, this.#nonce.subarray(0, nonceBytes))
+    if (this.#received.length > NONCE_BYTES) connection.unshift(this.#received.subarray(NONCE_BYTES))
+    const inbound = new Keystream(key, this.#received.subarray(0, NONCE_BYTES))
+    const outbound = new Keystream(key, this.#nonce)
     const onSilent = (): void => {
       // A wrong key is refused at once. After the timeout, either side may only have been too slow.
       if (!this.#signal.aborted) this.#onMismatch()

@@ -5,8 +5,8 @@ import type { Keystream } from './keystream.js'
 
 export interface ProtectedConnectionInit {
   readonly connection: MultiaddrConnection
-  readonly inbound: Pick<Keystream, 'apply'>
-  readonly outbound: Pick<Keystream, 'apply'>
+  readonly inbound: Keystream
+  readonly outbound: Keystream
   /** The connection ended before the other side sent anything. */
   readonly onSilent: () => void
 }
@@ -14,7 +14,7 @@ export interface ProtectedConnectionInit {
 /** A connection whose bytes are encrypted with the network key, around the plain one. */
 export class ProtectedConnection extends AbstractMultiaddrConnection {
   readonly #connection: MultiaddrConnection
-  readonly #outbound: Pick<Keystream, 'apply'>
+  readonly #outbound: Keystream
 
   constructor({ connection, inbound, outbound, onSilent }: ProtectedConnectionInit) {
     super({ log: connection.log.newScope('pnet'), remoteAddr: connection.remoteAddr, direction: connection.direction })

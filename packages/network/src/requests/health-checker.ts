@@ -48,7 +48,6 @@ export interface HealthCheckerParts {
 export class HealthChecker {
   readonly #parts: HealthCheckerParts
   readonly #peers: PeerMap<Checked>
-  readonly #madeAtMs = performance.now()
   /** How late this process's timers have fired recently. Health check timeouts grow with this delay, so that a local stall is not blamed on a peer. */
   readonly #ownDelay = new RecentDelay()
   #timer: NodeJS.Timeout | undefined
@@ -163,11 +162,10 @@ export class HealthChecker {
     const { connections, healthChanged } = this.#parts
     const checked = this.#peers.get(peerId)
     if (checked === undefined) return
-    const { state, lastSeenAt, lastSeenMs } = checked.health
+    const { state, lastSeenAt } = checked.health
     checked.health = {
       ...nextHealth(checked.health, event),
       lastSeenAt: event === 'answered' ? new Date() : lastSeenAt,
-      lastSeenMs: event === 'answered' ? performance.now() - this.#madeAtMs : lastSeenMs,
     }
     if (checked.health.state === state) return
     healthChanged.emit(peerId, checked.health)

@@ -8,7 +8,6 @@ import type { FrameStreamParts } from '../frames/frame-stream.js'
 import { FrameStream } from '../frames/frame-stream.js'
 import type { Listeners } from '../listeners.js'
 import type { HandleOptions, IncomingMessage, RequestHandler } from '../network.js'
-import type { Mismatches } from '../peers/mismatches.js'
 import { encodeError } from './error-frame.js'
 
 /** One protocol, and who handles what comes in on it. */
@@ -24,7 +23,6 @@ export interface Protocol extends Required<HandleOptions> {
 export interface IncomingChannelParts extends FrameStreamParts {
   readonly logger: Logger
   readonly admission: Admission
-  readonly mismatches: Mismatches
   readonly protocols: { readonly channels: Set<IncomingChannel> }
 }
 
@@ -37,8 +35,6 @@ export class IncomingChannel {
   readonly #protocol: Protocol
   readonly #stream: Stream
   readonly #frames: FrameStream
-  /** The first release does not know the goodbye: it would close the whole connection, and soon ban this node. */
-  readonly #knowsGoodbye: boolean
   readonly #running = new Map<number, Cancellation>()
   /** Bytes of the requests that handlers are busy with. */
   #requestBytes = 0
@@ -52,7 +48,6 @@ export class IncomingChannel {
   ) {
     this.peerId = connection.remotePeer.toString()
     this.isGuest = !parts.admission.isProven(connection)
-    this.#knowsGoodbye = !parts.mismatches.isFirstRelease(connection)
     this.#parts = parts
     this.#protocol = protocol
     this.#stream = stream
@@ -83,7 +78,7 @@ export class IncomingChannel {
   }
 
   #sayGoodbye(): void {
-    if (!this.#leaving || this.#running.size > 0 || !this.#knowsGoodbye) return
+    if (!this.#leaving || this.#running.size > 0) return
     this.#frames.write({ type: FRAME.goodbye, id: 0, payload: new Uint8Array(0) })
   }
 
@@ -95,7 +90,7 @@ export class IncomingChannel {
   }
 
   #accept(frame: Frame): void {
-    if (this.#leaving && this.#knowsGoodbye) return
+    if (this.#leaving) return
     switch (frame.type) {
       case FRAME.request:
         return this.#serve(frame)
@@ -141,7 +136,6 @@ export class IncomingChannel {
 
   #refusal(): DbClusterError | undefined {
     const { name, allow, busy, requestsMax } = this.#protocol
-    if (this.#leaving) return new DbClusterError('SHUTTING_DOWN', 'this node is stopping', { hint: 'ask another node' })
     if (!allow(this.peerId)) {
       return new DbClusterError(
         'NOT_ADMITTED',
