@@ -117,7 +117,7 @@ describe('a file for an empty, protected database', () => {
     const cluster = withDatabase()
     ask(cluster, 'NodeA', { kind: 'changeSettings', name, change: { protected: true } })
     expect(ask(cluster, 'NodeD', { ...SEED, ifEmpty: true })).toBeUndefined()
-    expect(ask(cluster, 'NodeD', SEAL)).toMatchObject({ due: { generation: 2, isFinal: false } })
+    expect(ask(cluster, 'NodeD', SEAL)).toMatchObject({ due: { generation: 2 } })
     return cluster
   }
 

@@ -26,7 +26,6 @@ describe('an import without replace, onto a database without tables', () => {
   let rqlited: TestReplica
   let onto: World
   let kinds: string[]
-  let isFinal: boolean
   /** What happens while the replicas load the file, and after the seal. An error is that of the seed. */
   let steps: { loading?(): Promise<unknown>; sealed?(): Promise<unknown> }
 
@@ -55,7 +54,7 @@ describe('an import without replace, onto a database without tables', () => {
       }
       setSuccessor(false)
       await steps.loading?.()
-      return { due: { record: EMPTY, generation: 2, isFinal } }
+      return { due: { record: EMPTY, generation: 2 } }
     }
     Object.assign(coordinator, { ask: intercepted })
   })
@@ -66,7 +65,6 @@ describe('an import without replace, onto a database without tables', () => {
   beforeEach(async () => {
     kinds = []
     steps = {}
-    isFinal = false
     onto.records.clear()
     onto.records.set('app_users', EMPTY)
     const reset = ['DROP TABLE IF EXISTS late', 'DROP TABLE IF EXISTS _dbcluster_seal', 'PRAGMA user_version=7']
@@ -96,8 +94,12 @@ describe('an import without replace, onto a database without tables', () => {
     expect(await onto.result({ op: 'schema', database })).toEqual({ tables: [] })
   }
 
-  test.each([false, true])('lets nobody create a table after its check (final seal: %s)', async (final) => {
-    isFinal = final
+  test('an import below level 4 has left a final seal, which still lets nobody create a table', async () => {
+    await rqlited.replica.client.execute([{ sql: 'PRAGMA user_version = -1684169587' }])
+    await expectSealed()
+  })
+
+  test('lets nobody create a table after its check', async () => {
     await runImport()
     await expectSealed()
     expect(kinds).toEqual(['seed', 'sealSeed', 'sealSeed'])

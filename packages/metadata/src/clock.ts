@@ -1,8 +1,5 @@
 import type { VectorClock } from '@dbcluster/protocol'
 
-/** How one vector clock stands to another. `before`: everything the first has seen, the second has too, and more. */
-export type ClockOrder = 'equal' | 'before' | 'after' | 'concurrent'
-
 /** The clock of something nobody has written yet. */
 export const EMPTY_CLOCK: VectorClock = {}
 
@@ -19,15 +16,6 @@ export const incrementClock = (clock: VectorClock, actor: string): VectorClock =
 /** Whether `a` has seen everything that `b` has. */
 const covers = (a: VectorClock, b: VectorClock): boolean =>
   Object.entries(b).every(([actor, count]) => clockEntry(a, actor) >= count)
-
-/** Relates two clocks (Mattern, "Virtual Time and Global States of Distributed Systems", section 4). */
-export const compareClocks = (a: VectorClock, b: VectorClock): ClockOrder => {
-  if (a === b) return 'equal'
-  const aCovers = covers(a, b)
-  const bCovers = covers(b, a)
-  if (aCovers) return bCovers ? 'equal' : 'after'
-  return bCovers ? 'before' : 'concurrent'
-}
 
 /** The pointwise maximum. Returns `a` itself, or else `b` itself, when that already is the maximum. */
 export const joinClocks = (a: VectorClock, b: VectorClock): VectorClock => {

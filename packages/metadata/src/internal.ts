@@ -2,12 +2,6 @@
 
 export { type Damage, damageOf, toldState } from './damage.js'
 export { originalOf, stampOf, templateIn, templateOf } from './schema-stamp.js'
-export {
-  type BranchPoint,
-  branchPointsOf,
-  stemsFromEarlier,
-  type Template,
-  templateGenerationOf,
-  templatesOf,
-} from './sources.js'
+export { stemsFromEarlier, templateGenerationOf, templatesOf } from './sources.js'
 export { refusalIfUnreached } from './unreached.js'
+export { type BranchPoint, branchPointsOf } from './upgrader.js'

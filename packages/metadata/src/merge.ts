@@ -141,6 +141,3 @@ export const joinRecords = (first: MetadataRecord, second: MetadataRecord): Reco
   if (sameKey && first.kind === 'key' && second.kind === 'key') return joinKeys(first, second)
   throw new DbClusterError('INTERNAL', `records of ${recordKey(first)} and ${recordKey(second)} cannot be merged`)
 }
-
-/** {@link joinRecords}, the joined record only. Returns `a` itself when `b` brought nothing new. */
-export const mergeRecords = (a: MetadataRecord, b: MetadataRecord): MetadataRecord => joinRecords(a, b).record

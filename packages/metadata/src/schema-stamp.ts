@@ -4,13 +4,14 @@ import { compareCanonical } from './canonical.js'
 import { incrementClock } from './clock.js'
 import { COPY_OF } from './erasure.js'
 import { LABEL_PREFIX, settingValuesOf } from './settings.js'
+import { isEmptyUntilStamped } from './upgrader.js'
 
 const EMPTY_STAMP = `${EMPTY_HASH}.0.${EMPTY_HASH}`
 
-/** The stamp of a database's schema. Undefined for one of an earlier release, until a node has read it. */
+/** The stamp of a database's schema. Undefined while no node has read it. */
 export const stampOf = ({ schema, decree }: DatabaseRecord): string | undefined => {
   if (schema?.generation === decree.generation) return schema.stamp
-  return decree.byFiles && decree.seed === undefined ? EMPTY_STAMP : decree.stamp
+  return isEmptyUntilStamped(decree) ? EMPTY_STAMP : decree.stamp
 }
 
 /** The database of which this one is a branch or a restored copy. */

@@ -1,14 +1,10 @@
 /*
  * The databases that a record refers to. A name can pass to another customer, so each reference also has a generation, which shows the life.
  */
-import type { DatabaseRecord, Decree } from '@dbcluster/protocol'
+import type { DatabaseRecord } from '@dbcluster/protocol'
 import { isOfLife } from '@dbcluster/protocol/internal'
-import { COPY_OF } from './erasure.js'
 import { templateOf } from './schema-stamp.js'
-import { settingValuesOf } from './settings.js'
-
-/** The state in which the data of a copy has left another database. */
-export type BranchPoint = NonNullable<Decree['branchPoints']>[number]
+import { branchPointsOf } from './upgrader.js'
 
 /** One of the templates of a database. */
 export interface Template {
@@ -19,14 +15,6 @@ export interface Template {
 
 /** Templates beyond this many steps are not compared. */
 const TEMPLATES_MAX = 8
-
-/** The branch points of a copy, the most distant first. A branch of level 5 has only that in its own source. */
-export const branchPointsOf = (record: DatabaseRecord | undefined): readonly BranchPoint[] => {
-  const { branchPoints, branchPoint } = record?.decree ?? {}
-  if (branchPoints !== undefined) return branchPoints
-  const source = record && settingValuesOf(record)?.[COPY_OF]
-  return branchPoint === undefined || source === undefined ? [] : [{ database: String(source), ...branchPoint }]
-}
 
 /** Whether `copy` is known to stem from an earlier database of the name that `present` has now. */
 export const stemsFromEarlier = (copy: DatabaseRecord, present: DatabaseRecord): boolean => {

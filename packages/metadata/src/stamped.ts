@@ -12,9 +12,6 @@ export const compareStamped = <T>(a: Stamped<T>, b: Stamped<T>): number =>
     ? 0
     : clockSum(a.clock) - clockSum(b.clock) || compareCanonical(a.clock, b.clock) || compareCanonical(a.value, b.value)
 
-/** The greater of two stamped values; the first one itself when they are equal. */
-export const joinStamped = <T>(a: Stamped<T>, b: Stamped<T>): Stamped<T> => (compareStamped(a, b) >= 0 ? a : b)
-
 /** What {@link stamp} needs to know of the record that holds the register. */
 export interface StampInit<T> {
   readonly actor: string

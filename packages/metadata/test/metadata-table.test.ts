@@ -1,8 +1,10 @@
 import { createChecker, type MetadataRecord, NodeMessageSchema, recordKey } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { actorOf, bucketOf, canonicalText, MetadataTable, mergeRecords, recordHash } from '../src/index.js'
+import { actorOf, canonicalText, MetadataTable } from '../src/index.js'
+import { bucketOf, recordHash } from '../src/record-hash.js'
 import { anyRecord, clusterIdOf, decreeOf, nodeRecord } from './arbitraries.js'
+import { mergeRecords } from './merged.js'
 
 const INCARNATION = '00000000000000aa'
 const tableOf = (peerId: string, records: readonly MetadataRecord[] = []): MetadataTable => {

@@ -1,18 +1,11 @@
 import { createChecker, type DatabaseRecord, RecordSchema } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import {
-  canonicalText,
-  formerSettingValues,
-  inheritedOrigin,
-  mergeRecords,
-  settingsOf,
-  settingValuesOf,
-  withDecree,
-  withTombstone,
-} from '../src/index.js'
+import { withDecree, withTombstone } from '../src/changes.js'
+import { canonicalText, formerSettingValues, inheritedOrigin, settingsOf, settingValuesOf } from '../src/index.js'
 import { withSettings, withSettingsKept } from '../src/settings.js'
 import { clusterIdOf, decreeOf } from './arbitraries.js'
+import { mergeRecords } from './merged.js'
 
 const [A, B, C] = ['12D3A/1', '12D3B/1', '12D3C/1']
 const FIRST = withDecree(undefined, A, { name: 'app_db', decree: decreeOf(0), established: true })

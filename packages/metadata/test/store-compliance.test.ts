@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
-import { createMemoryDisk, createMemoryStore, type KeyValueStore, openStore, PENDING_WRITES_MAX } from '../src/index.js'
+import { createMemoryDisk, createMemoryStore, type KeyValueStore, openStore } from '../src/index.js'
+import { PENDING_WRITES_MAX } from '../src/store/group-commit.js'
 import { withDirectory } from './temporary-directory.js'
 
 /** Gives a test a way to open one and the same store again and again. */

@@ -3,7 +3,8 @@ import { cp, mkdir, readdir, readFile, rm, stat, truncate, writeFile } from 'nod
 import { join } from 'node:path'
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { openStore, type StoreEntry, type StoreWrite } from '../src/index.js'
+import { openStore, type StoreWrite } from '../src/index.js'
+import type { StoreEntry } from '../src/store/key-value-store.js'
 import { withDirectory } from './temporary-directory.js'
 
 /** A state of the store that was acknowledged, and how long LevelDB's log was then. */

@@ -4,21 +4,9 @@ import './polyfill.js'
 export { decodeMessage, encodeMessage } from '@dbcluster/protocol'
 export type { NetworkInit } from './config.js'
 export { createNetwork } from './create-network.js'
-export { type EntranceRequest, requestAtEntrance } from './entrance/request-at-entrance.js'
+export { requestAtEntrance } from './entrance/request-at-entrance.js'
 export type { Entrance } from './entrance/serve-entrance.js'
 export { generateIdentity, peerIdOf } from './identity.js'
-export type {
-  Audience,
-  HandleOptions,
-  IncomingMessage,
-  IncomingRequest,
-  MessageHandler,
-  Network,
-  NetworkStats,
-  PeerHealth,
-  RequestHandler,
-  RequestOptions,
-} from './network.js'
-export type { HealthState } from './peers/health.js'
+export type { IncomingMessage, Network, RequestHandler } from './network.js'
 export { privateNetwork } from './pnet/private-network.js'
 export { formatSwarmKey, generateNetworkKey, parseSwarmKey } from './swarm-key.js'

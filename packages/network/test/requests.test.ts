@@ -1,6 +1,6 @@
 import { type CancelSignal, DbClusterError, LIMITS } from '@dbcluster/protocol'
 import { afterEach, describe, expect, test } from '@jest/globals'
-import type { IncomingRequest } from '../src/index.js'
+import type { IncomingRequest } from '../src/network.js'
 import { Hosts, string, text, until } from './helpers/hosts.js'
 
 const hosts = new Hosts()

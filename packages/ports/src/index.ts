@@ -1,11 +1,3 @@
-export {
-  createPortAllocator,
-  type PortAllocator,
-  type PortAllocatorComponents,
-  type PortAllocatorInit,
-  type PortLease,
-  type PortPair,
-  type RaftPortHistory,
-} from './port-allocator.js'
-export { createNetPortProbe, type PortProbe } from './port-probe.js'
-export { inRange, type PortRange, rangeSize } from './port-range.js'
+export { createPortAllocator, type PortAllocator } from './port-allocator.js'
+export { createNetPortProbe } from './port-probe.js'
+export { rangeSize } from './port-range.js'

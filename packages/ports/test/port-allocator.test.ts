@@ -1,7 +1,8 @@
 import { createServer } from 'node:net'
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { createNetPortProbe, createPortAllocator, type PortAllocatorComponents } from '../src/index.js'
+import { createNetPortProbe, createPortAllocator } from '../src/index.js'
+import type { PortAllocatorComponents } from '../src/port-allocator.js'
 
 const always: PortAllocatorComponents = {
   probeHttp: async () => true,

@@ -2,15 +2,9 @@ import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
-import {
-  describeFrom,
-  describeRqlited,
-  type FindRqlitedInit,
-  findRqlited,
-  type ReplicaSpec,
-  type RqliteBinary,
-  replicaArguments,
-} from '../src/index.js'
+import { describeFrom } from '../src/binary/describe-rqlited.js'
+import type { FindRqlitedInit } from '../src/binary/find-rqlited.js'
+import { describeRqlited, findRqlited, type ReplicaSpec, type RqliteBinary, replicaArguments } from '../src/index.js'
 import { binaryUnderTest } from './support/rqlited.js'
 import { testSecurity } from './support/test-security.js'
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { createSystemClock } from '../src/index.js'
+import { createSystemClock } from '../src/process/clock.js'
 
 const timersThatHold = (): number => process.getActiveResourcesInfo().filter((kind) => kind === 'Timeout').length
 

@@ -9,10 +9,11 @@ import { leaveLastState, readLastState } from '../src/host/removal/last-state.js
 import { launchedMember } from '../src/host/start/launch-mark.js'
 import { prepareLineage } from '../src/host/start/lineage.js'
 import { readStopRecord } from '../src/host/stop-record.js'
-import { readDataLevel, writeDataLevel } from '../src/index.js'
+import { readDataLevel } from '../src/index.js'
 import { replicaFiles } from '../src/internals/replica-files.js'
 import { votersOnDisk } from '../src/internals/voters-on-disk.js'
 import { isOfThisBoot, readMark, writeMark } from '../src/power/snapshot-records.js'
+import { writeDataLevel } from '../src/process/marked-files.js'
 import { readProcStat } from '../src/process/proc-files.js'
 import { readProcessRecord } from '../src/process/process-record.js'
 import { readMember } from '../src/process/raft-state.js'
@@ -44,12 +45,12 @@ const READERS = {
   removed: () => readLastState(directory),
 }
 
-test('a file gets its mark only once the network has left the first level, which never falls', async () => {
+test('a file gets the level of its data directory, which never falls', async () => {
   const written = async (): Promise<unknown> => {
     await leaveLastState(directory, { generation: 1, rank: 0 })
     return JSON.parse(readFileSync(replicaFiles(directory).removed, 'utf8'))
   }
-  expect(await written()).toEqual({ generation: 1, rank: 0 })
+  expect(await written()).toEqual({ level: 1, generation: 1, rank: 0 })
   await writeDataLevel(dataDir, 2)
   await writeDataLevel(dataDir, 1)
   expect(readDataLevel(dataDir)).toBe(2)

@@ -1,6 +1,7 @@
 import { freePorts } from '@dbcluster/ports/free-ports'
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
-import { hostAndPort, type ReplicaSpec, type RqliteBinary } from '../src/index.js'
+import type { ReplicaSpec, RqliteBinary } from '../src/index.js'
+import { hostAndPort } from '../src/internals/raft-peer.js'
 import { eventually } from './support/eventually.js'
 import { createRaftTap, type RaftTap } from './support/raft-tap.js'
 import { createReplicaBench, type Replica, type ReplicaBench } from './support/replica-bench.js'

@@ -1,5 +1,6 @@
 import { afterEach, beforeAll, expect, test } from '@jest/globals'
-import type { ReplicaStart, ReplicaTiming, RqliteBinary } from '../src/index.js'
+import type { ReplicaTiming } from '../src/arguments/timing.js'
+import type { ReplicaStart, RqliteBinary } from '../src/index.js'
 import { addressOf, createHostBench, type HostBench, NAME, type TestHost } from './support/host-bench.js'
 import { binaryUnderTest } from './support/rqlited.js'
 

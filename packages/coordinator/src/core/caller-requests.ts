@@ -36,8 +36,6 @@ export interface DueSeal {
   readonly record: DatabaseRecord
   /** The generation that will replace the database. */
   readonly generation: number
-  /** Whether the seal must be permanent, because the decree lacks `ifEmpty`. */
-  readonly isFinal: boolean
 }
 
 interface OperatorAnswer {
@@ -95,9 +93,7 @@ export interface CallerRequests {
           | 'template'
           | 'templateGeneration'
           | 'earlierEndMs'
-          | 'branchPoint'
           | 'branchPoints'
-          | 'owners'
           | 'ancestors'
         >
       >,

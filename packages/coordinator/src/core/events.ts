@@ -34,7 +34,7 @@ export interface LocalReplica {
    * placement lists it. A copy of a sleeping replica is `copy` until then.
    */
   readonly role?: 'warm' | 'joining' | 'copy'
-  /** Level 5. It has replaced a database, and its directory may still have the successor's name. */
+  /** It has replaced a database, and its directory may still have the successor's name. */
   readonly takesName?: true
   /** If set, the reason why the replica is lost. A lost replica is never started again. */
   readonly lost?: string
@@ -42,11 +42,11 @@ export interface LocalReplica {
   readonly recovery?: number
   /** The replica's state when it last fell asleep. The record is valid only for the run that it names. */
   readonly stopped?: StopRecord
-  /** Level 5. A copy whose outcome this node does not know. The replica is held meanwhile. @internal */
+  /** A copy whose outcome this node does not know. The replica is held meanwhile. @internal */
   readonly copy?: PendingCopy
-  /** Level 5. The replica takes part only in copies with a higher term. @internal */
+  /** The replica takes part only in copies with a higher term. @internal */
   readonly copyTerm?: number
-  /** Level 5. The outcome of the last copy, while the replica's files may still have the old voters. @internal */
+  /** The outcome of the last copy, while the replica's files may still have the old voters. @internal */
   readonly copied?: NonNullable<HostedReplicaRequest['copied']>
 }
 
@@ -66,9 +66,9 @@ export interface RosterVote {
 export interface NodeCount {
   readonly member: RosterMember
   readonly count: number
-  /** Level 6. The last processes of the node, each with the first count that it wrote. */
+  /** The last processes of the node, each with the first count that it wrote. */
   readonly starts?: { id: string; first: number }[]
-  /** Level 6. Only in a node's own counter, while its disk is old and it waits for a majority or an operator. */
+  /** Only in a node's own counter, while its disk is old and it waits for a majority or an operator. */
   readonly old?: OldDisk
 }
 
@@ -86,7 +86,7 @@ export interface OldDisk {
 export interface Memory {
   readonly roster?: Roster | undefined
   readonly rosterVote?: RosterVote | undefined
-  /** Level 6. The first roster of a network that several founders open together. @internal */
+  /** The first roster of a network that several founders open together. @internal */
   readonly draft?: Roster | undefined
   /** Whether this store was ever removed from the roster. @default false @internal */
   readonly wasRemoved?: boolean

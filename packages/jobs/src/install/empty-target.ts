@@ -15,7 +15,7 @@ import {
   type RequestContext,
   type Routing,
 } from '@dbcluster/replica'
-import { ASSERT_EMPTY, SEAL_STATEMENTS } from '@dbcluster/rqlite'
+import { ASSERT_EMPTY } from '@dbcluster/rqlite'
 import { SEAL_PRAGMA } from '@dbcluster/sql'
 import { checkSameTarget, notEmpty, type Situation } from './plan.js'
 
@@ -78,7 +78,6 @@ export const seedIfEmpty = async (
 interface Due {
   readonly record: DatabaseRecord
   readonly generation: number
-  readonly isFinal: boolean
 }
 
 /**
@@ -131,9 +130,9 @@ export const seedDatabase = async (
 const sealEmpty = async (
   node: TargetComponents,
   context: RequestContext,
-  { database, record, generation, isFinal }: Target & Due,
+  { database, record, generation }: Target & Due,
 ): Promise<void> => {
-  const statements = isFinal ? [...SEAL_STATEMENTS] : [ASSERT_EMPTY, { sql: `PRAGMA ${SEAL_PRAGMA} = ${generation}` }]
+  const statements = [ASSERT_EMPTY, { sql: `PRAGMA ${SEAL_PRAGMA} = ${generation}` }]
   try {
     await runOwn(node, context, { record, operation: { op: 'transaction', database, statements } })
   } catch (thrown) {

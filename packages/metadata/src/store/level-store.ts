@@ -1,9 +1,9 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import type { ClassicLevel } from 'classic-level'
 import { ContentTotal, type Total } from './content-total.js'
+import { type EncodedWrite, GroupCommit, OWN_PREFIX } from './group-commit.js'
 import type { KeyValueStore, StoreEntry, StoreWrite } from './key-value-store.js'
 import { checkStored, decodeStored, encodeStored } from './store-value.js'
-import { type EncodedWrite, OWN_PREFIX, WriteQueue } from './write-queue.js'
 
 export type Level = ClassicLevel<string, Uint8Array>
 
@@ -28,7 +28,7 @@ export class LevelStore implements KeyValueStore {
   readonly incarnation: string
   readonly #level: Level
   readonly #total: ContentTotal
-  readonly #queue = new WriteQueue((writes) => this.#commit(writes))
+  readonly #queue = new GroupCommit((writes) => this.#commit(writes))
 
   private constructor(level: Level, total: ContentTotal, incarnation: string) {
     this.#level = level

@@ -1,7 +1,7 @@
 import { compareText } from '@dbcluster/protocol'
+import { GroupCommit } from './group-commit.js'
 import type { KeyValueStore } from './key-value-store.js'
 import { decodeStored } from './store-value.js'
-import { WriteQueue } from './write-queue.js'
 
 /** What outlives a store in memory, as a disk outlives a process: open another store on it to see it again. */
 export interface MemoryDisk {
@@ -14,7 +14,7 @@ export const createMemoryDisk = (incarnation: string): MemoryDisk => ({ incarnat
 
 /** A {@link KeyValueStore} for tests and simulations: no I/O, no randomness, a write resolves in a microtask. */
 export const createMemoryStore = (disk: MemoryDisk): KeyValueStore => {
-  const queue = new WriteQueue(async (writes) => {
+  const queue = new GroupCommit(async (writes) => {
     for (const { key, stored } of writes) {
       if (stored === undefined) disk.values.delete(key)
       else disk.values.set(key, stored.bytes)

@@ -3,7 +3,7 @@ import { LIMITS } from '../limits.js'
 
 /**
  * The libp2p protocol on which a gateway asks a node for its {@link MemberList}. The request is empty, and needs only the network
- * key. A node without a roster answers `null`. Nodes before 0.4.0 do not offer the protocol, so it needs no level.
+ * key. A node without a roster answers `null`.
  */
 export const MEMBERS_PROTOCOL = '/dbcluster/members/1'
 

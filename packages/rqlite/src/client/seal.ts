@@ -1,4 +1,5 @@
 import { DbClusterError } from '@dbcluster/protocol'
+import { FINAL_SEAL_VERSION } from '../upgrader.js'
 import type { RqliteResult } from './types.js'
 
 /*
@@ -6,15 +7,12 @@ import type { RqliteResult } from './types.js'
  * log. So each request that creates a table either comes earlier, and then the seal fails, or comes later, and fails itself.
  *
  * A seal names the cluster and the generation that is to replace it. It has no effect once that generation is known to be void.
- * Releases before 0.4.0 wrote a final seal. Nothing lifts that one, and a node that finds it deletes the database.
  */
 
-/** The `user_version` of a database with the final seal. Nodes of all releases accept this PRAGMA from a caller. */
-const SEALED_VERSION = -1_684_169_587
 const SEALED_MARKER = 'dbcluster sealed database'
 
 const IS_EMPTY = `NOT EXISTS (SELECT 1 FROM sqlite_schema WHERE type IN ('table', 'view') AND name NOT GLOB 'sqlite_*' AND name NOT GLOB '_dbcluster*')`
-const IF_SEALED = `FROM pragma_user_version WHERE user_version = ${SEALED_VERSION} AND ${IS_EMPTY}`
+const IF_SEALED = `FROM pragma_user_version WHERE user_version = ${FINAL_SEAL_VERSION} AND ${IS_EMPTY}`
 
 const SEALS = "FROM pragma_table_info('_dbcluster_seal')"
 
@@ -35,14 +33,8 @@ export const storeSeal = (clusterId: string, generation: number): readonly [stri
 export const sealGuard = (clusterId: string, voidUpTo: number): string =>
   `${SEAL_GUARD} UNION ALL SELECT json_extract('{}', '${SEALED_MARKER}' || name) ${SEALS} WHERE name GLOB '${clusterId}_*' AND CAST(substr(name, ${clusterId.length + 2}) AS INTEGER) > ${voidUpTo} AND ${IS_EMPTY}`
 
-/** Sets the final seal, as the statements of a caller's transaction. It fails with `ASSERTION_FAILED` if there is a table or a view. */
-export const SEAL_STATEMENTS: readonly { readonly sql: string; readonly assert?: true }[] = [
-  ASSERT_EMPTY,
-  { sql: `PRAGMA user_version = ${SEALED_VERSION}` },
-]
-
 /** A query that fails in a database with the final seal, and has no rows in any other. */
-export const SEAL_GUARD = `SELECT json_extract('{}', '${SEALED_MARKER}' || user_version) ${IF_SEALED}`
+const SEAL_GUARD = `SELECT json_extract('{}', '${SEALED_MARKER}' || user_version) ${IF_SEALED}`
 
 /** Whether this may be the error of {@link sealGuard}. Only a request to rqlited confirms that. */
 export const mentionsSeal = (message: string): boolean => message.includes(SEALED_MARKER)

@@ -1,12 +1,11 @@
 /** Records the checksums of a replica that falls asleep, and verifies them while it sleeps. */
 import { dirname, join, relative } from 'node:path'
 import type { StopRecord } from '@dbcluster/protocol'
-import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
-import { readCommitted } from '../history/read-committed.js'
 import { raftLogFile } from '../internals/raft-log.js'
 import { bytesOf, replicaFiles } from '../internals/replica-files.js'
 import { snapshotMetaFile, storedSnapshot } from '../internals/snapshot-store.js'
 import { readDataLevel } from '../process/marked-files.js'
+import { hasWritesAfterSnapshot, levelHasChecksums } from '../upgrader.js'
 import { checksumOf } from './checksum.js'
 import { readStopFile, type StopFile, writeStopFile } from './stop-file.js'
 import { checksumsOfTwins, mendTwin, twinsOf } from './twins.js'
@@ -19,8 +18,8 @@ export interface SleeperTools {
   readonly signal?: AbortSignal | undefined
 }
 
-/** Whether the replicas of a data directory get checksums. A program that embeds the host may mark no level. */
-export const hasChecksums = (dataDir: string): boolean => readDataLevel(dataDir) >= OLDEST_LEVEL
+/** Whether the replicas of a data directory get checksums. */
+export const hasChecksums = (dataDir: string): boolean => levelHasChecksums(readDataLevel(dataDir))
 
 /**
  * Adds checksums to the record of a replica whose process is gone. It gets none if its twins differ, or cannot be compared.
@@ -36,10 +35,8 @@ export const withChecksums = async (
   const { database: checksum, snapshot: other } = await checksumsOfTwins(twinsOf(directory, snapshot.id), signal)
   if (checksum !== undefined && checksum === other)
     return { record: { ...record, checksum }, snapshot: snapshot.id, files: await stateOf(directory, snapshot.id) }
-  // An earlier release may have stopped with writes after its snapshot.
-  const range = { afterIndex: snapshot.index, maxBytes: 0 }
-  const { entries } = await readCommitted({ directory, appliedIndex: record.lastIndex }, range)
-  return entries.length > 0 ? { record } : { record, damage: TWINS_DIFFER }
+  const indexes = { snapshotIndex: snapshot.index, lastIndex: record.lastIndex }
+  return (await hasWritesAfterSnapshot(directory, indexes)) ? { record } : { record, damage: TWINS_DIFFER }
 }
 
 /**

@@ -3,7 +3,7 @@ import type { StopRecord } from '@dbcluster/protocol'
 import { replicaFiles } from '../internals/replica-files.js'
 import { createMarkedFile, readMarkedFile, writeMarkedFile } from '../process/marked-files.js'
 
-/** What `stopped.json` holds. Before level 6, it has only a record without `checksum`. */
+/** What `stopped.json` holds. Until the replica has checksums, it has only the record. */
 export interface StopFile {
   readonly record: StopRecord
   /** The id of the snapshot. Its file has the same checksum as the SQLite file. */

@@ -106,7 +106,7 @@ const hasLogAfter = (directory: string, index: number, snapshot: SnapshotName | 
 
 /**
  * Whether the leader sent a snapshot that no run of the node synced before the machine restarted. The log lacks the last entry of such
- * a snapshot. Other unknown snapshots are those that an earlier release took, or that rqlited took as it stopped.
+ * a snapshot. The replica has taken other unknown snapshots itself, for example as rqlited stopped.
  */
 const wasReceivedUnsynced = async (directory: string): Promise<boolean> => {
   const synced = await readSynced(directory)

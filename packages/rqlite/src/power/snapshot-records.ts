@@ -19,7 +19,7 @@ export interface WayBack {
 export interface UnsyncedMark {
   /** Absent once the host has begun to go back. */
   readonly boot?: string
-  /** Absent if the disk had no room for one, and in the marks of releases before 0.4.0. */
+  /** Absent if the disk had no room for one. */
   readonly wayBack?: WayBack | undefined
 }
 
@@ -58,7 +58,7 @@ export const leaveOpen = async (directory: string): Promise<void> => {
   await syncLocalPath(directory)
 }
 
-/** Undefined in a new directory, and in one of a release before 0.4.0. */
+/** Undefined until the host has written one. */
 export const readSynced = async (directory: string): Promise<SyncedRecord | undefined> =>
   ((await readJsonFile(replicaFiles(directory).snapshotSynced)) ?? undefined) as SyncedRecord | undefined
 

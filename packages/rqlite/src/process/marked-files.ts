@@ -1,17 +1,17 @@
 /**
  * The small JSON files that dbcluster keeps about replicas. Each carries the level at which it was written, so that an older release
- * refuses a newer form instead of taking the file for missing. At the first level there are no marks: release 0.1.0 would send the mark
- * of `stopped.json` to its peers, which refuse unknown fields.
+ * refuses a newer form instead of taking the file for missing.
  */
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { FIRST_LEVEL, LEVEL, versionTooOld } from '@dbcluster/protocol'
+import { LEVEL, versionTooOld } from '@dbcluster/protocol'
 import { replaceFile, writeJsonFile } from '../internals/replica-files.js'
+import { levelOfMark } from '../upgrader.js'
 
 const levelFile = (dataDir: string): string => join(dataDir, 'level.json')
 
 /** The level of everything in a data directory. @throws DbClusterError `VERSION_TOO_OLD` when it is above this release's */
-export const readDataLevel = (dataDir: string): number => readWithLevel(levelFile(dataDir))?.level ?? FIRST_LEVEL
+export const readDataLevel = (dataDir: string): number => levelOfMark(readWithLevel(levelFile(dataDir))?.level)
 
 /** Records that the network has reached a level. Files of replicas carry it from their next write on. */
 export const writeDataLevel = async (dataDir: string, level: number): Promise<void> => {
@@ -36,16 +36,16 @@ export const replaceMarkedFile = async (path: string, content: object): Promise<
 export const createMarkedFile = (path: string, content: object): void =>
   writeFileSync(path, `${JSON.stringify(withMark(path, content))}\n`, { mode: 0o600 })
 
-const withMark = (path: string, content: object): object => {
-  const level = readDataLevel(dirname(dirname(path)))
-  return level === FIRST_LEVEL ? content : { level, ...content }
-}
+const withMark = (path: string, content: object): object => ({
+  level: readDataLevel(dirname(dirname(path))),
+  ...content,
+})
 
 const readWithLevel = (path: string): { readonly level: number; readonly content: object } | undefined => {
   const value = readIfPresent(path)
   if (typeof value !== 'object' || value === null) return undefined
   const { level: mark, ...content } = value as { readonly level?: unknown }
-  const level = typeof mark === 'number' ? mark : FIRST_LEVEL
+  const level = levelOfMark(mark)
   if (level > LEVEL) throw versionTooOld(`the file ${path}`, level)
   return { level, content }
 }

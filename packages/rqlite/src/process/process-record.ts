@@ -1,7 +1,7 @@
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import { hostAndPort } from '../internals/raft-peer.js'
 import { type ReplicaFiles, removeIfPresent } from '../internals/replica-files.js'
-import { NO_SECURITY, securityMark } from '../security/replica-security.js'
+import { securityMark } from '../security/replica-security.js'
 import { readMarkedFile, replaceMarkedFile, writeMarkedFile } from './marked-files.js'
 import type { ProcessIdentity } from './process-host.js'
 
@@ -9,15 +9,14 @@ import type { ProcessIdentity } from './process-host.js'
 export interface ProcessRecord {
   readonly process: ProcessIdentity | null
   readonly clusterId: string
-  /** Absent in records that know of none. */
-  readonly recovery?: number
+  readonly recovery: number
   readonly raftId: string
   readonly httpPort: number
   readonly raftAddress: string
   readonly foreignKeys: boolean
   readonly startKind: string
-  /** Under which keys it runs; absent in records that know of none. */
-  readonly security?: string
+  /** Under which keys it runs. */
+  readonly security: string
   readonly args: readonly string[]
 }
 
@@ -68,12 +67,12 @@ const DISTINCT_KINDS: ReadonlySet<string> = new Set<ReplicaSpec['start']['kind']
 export const recordFits = (record: ProcessRecord, spec: ReplicaSpec): boolean =>
   fitsKind(record.startKind, spec.start.kind) &&
   record.clusterId === spec.clusterId &&
-  (record.recovery ?? 0) === (spec.recovery ?? 0) &&
+  record.recovery === (spec.recovery ?? 0) &&
   record.raftId === spec.raftId &&
   record.httpPort === spec.httpPort &&
   record.raftAddress === hostAndPort(spec.raftHost, spec.raftPort) &&
   record.foreignKeys === spec.foreignKeys &&
-  (record.security ?? NO_SECURITY) === securityMark(spec.security, spec.clusterId)
+  record.security === securityMark(spec.security, spec.clusterId)
 
 const fitsKind = (running: string, wanted: string): boolean =>
   running === wanted || (running !== 'warm' && !DISTINCT_KINDS.has(wanted))

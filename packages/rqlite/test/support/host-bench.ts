@@ -4,17 +4,16 @@ import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { freePorts } from '@dbcluster/ports/free-ports'
 import type { Decree, ReplicaAssignment } from '@dbcluster/protocol'
+import type { ReplicaTiming, TimingProfile } from '../../src/arguments/timing.js'
+import type { HostedReplicaListener } from '../../src/host/replica-host.js'
 import type { CopiedVoters } from '../../src/host/sleeper-copies.js'
+import type { SnapshotPolicy } from '../../src/host/snapshots/snapshot-keeper.js'
 import {
   createNodeProcessHost,
   createReplicaHost,
-  type HostedReplicaListener,
   type ReplicaHostWithLogs,
   type ReplicaStart,
-  type ReplicaTiming,
   type RqliteBinary,
-  type SnapshotPolicy,
-  type TimingProfile,
 } from '../../src/index.js'
 import { eventually } from './eventually.js'
 import { silentLogger } from './silent-logger.js'

@@ -2,7 +2,8 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Connection } from '@dbcluster/reader'
-import { describeRqlited, type FileConnection, type RqliteBinary } from '../../src/index.js'
+import type { FileConnection } from '../../src/checks/lab.js'
+import { describeRqlited, type RqliteBinary } from '../../src/index.js'
 import { binaryUnderTest } from './rqlited.js'
 
 /** How an imitation differs from the real rqlited that it starts. `imitation-program.mjs` carries it out. */

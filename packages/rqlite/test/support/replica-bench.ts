@@ -5,13 +5,13 @@ import { freePorts } from '@dbcluster/ports/free-ports'
 import {
   createNodeProcessHost,
   createReplicaProcess,
-  hostAndPort,
   type ProcessHost,
   type ReplicaProcess,
-  type ReplicaProcessInit,
   type ReplicaSpec,
   type RqliteBinary,
 } from '../../src/index.js'
+import { hostAndPort } from '../../src/internals/raft-peer.js'
+import type { ReplicaProcessInit } from '../../src/process/create-replica-process.js'
 import { silentLogger } from './silent-logger.js'
 import { testSecurity } from './test-security.js'
 

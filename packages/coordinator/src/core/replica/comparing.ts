@@ -122,7 +122,7 @@ const contentsAt = (
   const contentOf = (state: Report | undefined): readonly Content[] =>
     state?.content?.lastIndex === index ? [state.content] : []
   const [own] = contentOf(pass.own)
-  // A sleeper of an earlier release is about to replace its hash.
+  // A sleeper replaces its hash when it gets its first checksums.
   const isOutdated = ({ checksum, content }: ReplicaState): boolean =>
     own !== undefined &&
     pass.stopped?.checksum !== undefined &&

@@ -8,7 +8,7 @@ export interface Integrity {
   readonly verifyAtMs?: number
   /** The replica was started although it is damaged. */
   readonly startedDamaged?: boolean
-  /** The replica has woken with the files of an earlier release, which nothing has verified. It gives no copy until a comparison has ended. */
+  /** The replica has woken with files that nothing has verified (`hasEarlierFiles`). It gives no copy until a comparison has ended. */
   readonly wokeUnverified?: boolean
   /** An operator has asked to recover the database. */
   readonly isSurveyed?: boolean

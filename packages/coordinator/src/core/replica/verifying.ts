@@ -100,7 +100,7 @@ const isOwn = ({ askId, repairId }: Purpose): boolean => askId === undefined && 
 const awaitsStart = ({ replica, own }: ReconcileContext): boolean =>
   replica.phase === 'up' && replica.process === 'down' && own?.disputes !== true
 
-/** A large replica falls asleep without checksums. One of an earlier release gets them together with the other replicas. */
+/** A large replica falls asleep without checksums. One with `hasEarlierFiles` gets them together with the other replicas. */
 const needsChecksum = ({ stopped, integrity, replica, states }: ReconcileContext): boolean => {
   if (stopped === undefined || stopped.checksum !== undefined || integrity.verifiedMs !== undefined) return false
   const hasJustSlept = replica.processSinceMs > 0

@@ -15,11 +15,11 @@ export interface LastState {
   readonly generation: number
   /** This replica's priority as the source of a backup. The leader comes first (0), because followers may lack the last acknowledged writes. */
   readonly rank: number
-  /** A lower bound for the last log index that the replica applied. Absent if rqlited did not respond, or if dbcluster 0.1.0 saved this state. */
+  /** A lower bound for the last log index that the replica applied. Absent if rqlited did not respond. */
   readonly appliedIndex?: number
   /** The settings of the database. They are kept here because the next database of this name overwrites them in the metadata. */
   readonly settings?: SettingValues | undefined
-  /** As {@link checksumsOfRows} gave them at the removal. Absent if an earlier release saved this state. */
+  /** As {@link checksumsOfRows} gave them at the removal. Absent if they are unknown. */
   readonly checksums?: string | undefined
 }
 

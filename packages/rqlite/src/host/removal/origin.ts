@@ -1,6 +1,8 @@
 import type { Decree } from '@dbcluster/protocol'
 import { replicaFiles } from '../../internals/replica-files.js'
 import { readMarkedFile } from '../../process/marked-files.js'
+import { readProcessRecord } from '../../process/process-record.js'
+import { upgradeMember } from '../../upgrader.js'
 
 /** What a restore from the quarantine needs of a decree. `member.json` keeps it, because the next database of the name replaces the decree. */
 interface Origin {
@@ -8,12 +10,15 @@ interface Origin {
   readonly beganEmpty?: boolean | undefined
 }
 
-/** The fields for `member.json` of a replica that is made from files. */
-export const originOf = ({ foreignKeys, byFiles, seed }: Decree): Origin => ({
+/** The fields for `member.json` of a replica of a new database. */
+export const originOf = ({ foreignKeys, seed }: Decree): Origin => ({
   foreignKeys,
-  beganEmpty: byFiles === true && seed === undefined,
+  beganEmpty: seed === undefined,
 })
 
-/** A replica that has joined its cluster lacks `beganEmpty`, and before 0.6.0 both fields. */
-export const readOrigin = async (directory: string): Promise<Origin> =>
-  ((await readMarkedFile(replicaFiles(directory).member)) as Origin | undefined) ?? {}
+/** A replica that has joined its cluster lacks `beganEmpty`. */
+export const readOrigin = async (directory: string): Promise<Origin> => {
+  const files = replicaFiles(directory)
+  const stored: Origin = (await readMarkedFile(files.member)) ?? {}
+  return upgradeMember(stored, () => readProcessRecord(files))
+}

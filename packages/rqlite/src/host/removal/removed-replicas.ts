@@ -6,7 +6,6 @@ import type { LogRange } from '../../history/replica-logs.js'
 import { raftLogEnd, raftLogFile } from '../../internals/raft-log.js'
 import { replicaFiles } from '../../internals/replica-files.js'
 import { snapshotIndexByName } from '../../internals/snapshot-files.js'
-import { readProcessRecord } from '../../process/process-record.js'
 import { readMember } from '../../process/raft-state.js'
 import { hasUnheldCut } from '../logs/unheld-cuts.js'
 import { recoveryOnDisk } from '../start/lineage.js'
@@ -132,8 +131,7 @@ const lookInto = async ({ name, setAsideMs, directory }: QuarantineEntry): Promi
   if (last === undefined || member === undefined || bytes === 0) return undefined
   const { generation, rank, appliedIndex, settings } = last
   const position = await positionOf(directory, appliedIndex).catch(() => undefined)
-  const started = await readProcessRecord(replicaFiles(directory)).catch(() => undefined)
-  const { foreignKeys = started?.foreignKeys, beganEmpty } = await readOrigin(directory)
+  const { foreignKeys, beganEmpty } = await readOrigin(directory)
   return {
     name,
     clusterId: member.clusterId,

@@ -21,9 +21,7 @@ export interface CreationRequester {
     | 'template'
     | 'templateGeneration'
     | 'earlierEndMs'
-    | 'branchPoint'
     | 'branchPoints'
-    | 'owners'
     | 'ancestors'
   > & {
     /** A majority of the replicas is enough while nodes are away. */

@@ -212,7 +212,7 @@ export class Creation implements CreationState {
     if (isLoading && failed === undefined && this.abandoned.size === 0 && record?.decree.clusterId === decree.clusterId)
       this.#extend()
     const isGathered = hasGathered(record, decree)
-    // Without `ifEmpty` in the decree, the seal cannot be undone. So request it only after the cluster has formed.
+    // An empty database is sealed at once. The fence of any other is checked last, when the cluster has formed.
     const awaitsSeal = (isGathered || decree.ifEmpty) && this.seeding?.awaitsSeal(decree)
     if (isGathered && !awaitsSeal) return this.#ask('establishing', decree)
     if (failed !== undefined) this.failures.push(failed)

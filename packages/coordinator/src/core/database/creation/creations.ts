@@ -71,9 +71,7 @@ export class Creations extends Part {
       template,
       templateGeneration,
       earlierEndMs,
-      branchPoint,
       branchPoints,
-      owners,
       ancestors,
       wake = true,
     } = request
@@ -99,9 +97,7 @@ export class Creations extends Part {
       ...(template && { template }),
       ...(templateGeneration && { templateGeneration }),
       ...(earlierEndMs && { earlierEndMs }),
-      ...(branchPoint && { branchPoint }),
       ...(branchPoints && { branchPoints }),
-      ...(owners && { owners }),
       ...(ancestors && { ancestors }),
     }
     const seeder = { askId, wake, untilMs: untilMs + bytes / SEED_BYTES_PER_MS, wanted: seeded, seeding }

@@ -72,14 +72,14 @@ export class Seeding {
   }
 
   /** Whether the new cluster still waits for the seal of the existing database. If so, this asks the caller to seal it. */
-  awaitsSeal({ generation, ifEmpty }: Decree): boolean {
+  awaitsSeal({ generation }: Decree): boolean {
     const record = this.#context.usable(this.request.name)
     if (!(this.request.ifEmpty || this.request.isFenced) || record === undefined || this.#sealed === generation)
       return false
     const askId = this.#requested < generation ? this.#sealers.shift() : undefined
     if (askId === undefined) return true
     this.#requested = generation
-    this.#answer(askId, { record, generation, isFinal: ifEmpty === undefined })
+    this.#answer(askId, { record, generation })
     return true
   }
 

@@ -106,7 +106,7 @@ export class MemoryReader {
     const context = this.#context
     const isRepeat = this.#reading.get(to) === after
     this.#reading.set(to, after)
-    // A repeated request keeps its hash, so that a slow answer still counts. Nodes before 0.5.0 refuse a hash.
+    // A repeated request keeps its hash, so that a slow answer still counts. The peers of a dormant node may refuse a hash.
     if (!isRepeat && to !== context.self.peerId && context.acceptors.isLarge && !context.isDormant) {
       const page = pageAfter(context, context.acceptors, after)
       this.#expected.set(to, { page, hash: hashOfPage(context, page) })

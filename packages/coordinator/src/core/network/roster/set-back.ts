@@ -184,7 +184,7 @@ export class SetBack extends Part {
   #send(to: string, member: RosterMember): void {
     const { disk, isDormant, self } = this.context
     const message = { type: 'NODE_COUNT', member, ...this.#countOf(member) } as const
-    // Older nodes refuse a message with the sender.
+    // The peers of a dormant node may refuse a message with the sender.
     if (isDormant) return this.context.send(to, message)
     const [process, lineage] = [this.#startId, this.#lineage]
     const sender = { process, incarnation: self.incarnation, disk, seen: this.#seen, lineage }

@@ -33,8 +33,8 @@ const encodeWrite = ({ key, value }: StoreWrite): EncodedWrite => {
   return { key, stored: value === undefined ? undefined : encodeStored(key, value) }
 }
 
-/** Group commit: while one commit is under way, further writes collect and go to disk together with the next. */
-export class WriteQueue {
+/** While one commit is in progress, further writes collect and go to disk together with the next. */
+export class GroupCommit {
   readonly #commit: Commit
   #waiting: Waiting[] = []
   #waitingWrites = 0

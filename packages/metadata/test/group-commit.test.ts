@@ -1,11 +1,11 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
-import { type EncodedWrite, WriteQueue } from '../src/store/write-queue.js'
+import { type EncodedWrite, GroupCommit } from '../src/store/group-commit.js'
 
 /** A queue whose disk takes its time: each commit waits until the test lets it end. */
 const slowDisk = () => {
   const commits: { readonly keys: readonly string[]; readonly end: () => void; readonly fail: () => void }[] = []
-  const queue = new WriteQueue((writes: readonly EncodedWrite[]) => {
+  const queue = new GroupCommit((writes: readonly EncodedWrite[]) => {
     return new Promise<void>((end, reject) => {
       const fail = (): void => reject(new DbClusterError('STORE_WRITE_FAILED', 'no space left'))
       commits.push({ keys: writes.map(({ key }) => key), end, fail })
