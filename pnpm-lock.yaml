@@ -84,9 +84,6 @@ catalogs:
     '@multiformats/multiaddr':
       specifier: 13.0.3
       version: 13.0.3
-    '@noble/ciphers':
-      specifier: 2.4.0
-      version: 2.4.0
     '@noble/hashes':
       specifier: 2.4.0
       version: 2.4.0
@@ -1701,9 +1698,6 @@ importers:
       '@multiformats/multiaddr':
         specifier: 'catalog:'
         version: 13.0.3
-      '@noble/ciphers':
-        specifier: 'catalog:'
-        version: 2.4.0
       datastore-core:
         specifier: 'catalog:'
         version: 12.0.1

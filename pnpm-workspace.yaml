@@ -32,7 +32,6 @@ catalog:
   "@modelcontextprotocol/client": 2.6.0
   "@modelcontextprotocol/server": 2.6.0
   "@multiformats/multiaddr": 13.0.3
-  "@noble/ciphers": 2.4.0
   "@noble/hashes": 2.4.0
   "@peculiar/asn1-schema": 2.11.1
   "@peculiar/asn1-x509": 2.11.1

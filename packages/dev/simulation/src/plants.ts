@@ -220,18 +220,20 @@ export const PLANTS: readonly Plant[] = [
     name: 'ports are taken from a sleeper whose snapshot lacks its voters',
     breaks: 'I8 ports',
     scenario: 'few-ports',
-    // This seed bootstraps its databases, so their voters are in the log.
-    seed: 4,
+    seed: 1,
     sabotage: {
       // A later snapshot would hide the fault.
       effects: (node, effects) => {
         if (node.peerId === 'NodeB') node.machine.temper.snapshotFailure = 1
         return effects
       },
-      events: (_node, event) =>
-        event.type === 'answered' && event.question.type === 'checkSnapshot'
-          ? [{ type: 'answered', question: event.question, answer: true }]
-          : [event],
+      events: (node, event) => {
+        if (event.type !== 'answered' || event.question.type !== 'checkSnapshot') return [event]
+        const directory = node.machine.directory(event.question.name)
+        // As after a change of voters, only the log has them.
+        if (directory !== undefined && node.peerId === 'NodeB') directory.snapshotIndex = 0
+        return [{ type: 'answered', question: event.question, answer: true }]
+      },
     },
   },
   {

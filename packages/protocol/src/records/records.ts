@@ -161,7 +161,7 @@ export const ReplicaStateSchema = Type.Object(
     recovery: Type.Optional(Type.Integer({ minimum: 1 })),
     /** Earlier versions told it, and stores may still have it: nobody reads it. */
     left: Type.Optional(Type.Array(Type.String({ minLength: 1, maxLength: 128 }), { maxItems: 8 })),
-    /** Voters in Raft's configuration, told by the bootstrapping replica while its cluster gathers. */
+    /** Stored below level 5: the voters that a new cluster had gathered. Nobody reads it. */
     voters: Type.Optional(Type.Integer({ minimum: 0, maximum: LIMITS.replicationFactor + 1 })),
     ...replicaFindings,
     /** It moves to another node; with the status `lost`, it has moved. */
