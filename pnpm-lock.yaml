@@ -168,6 +168,9 @@ catalogs:
     jose:
       specifier: 6.2.17
       version: 6.2.17
+    jschardet:
+      specifier: 4.1.0
+      version: 4.1.0
     knex:
       specifier: 3.3.0
       version: 3.3.0
@@ -329,6 +332,9 @@ importers:
       '@dbcluster/backup':
         specifier: workspace:*
         version: link:../../packages/backup
+      '@dbcluster/base':
+        specifier: workspace:*
+        version: link:../../packages/base
       '@dbcluster/client':
         specifier: workspace:*
         version: link:../../packages/client
@@ -966,6 +972,9 @@ importers:
       '@photostructure/sqlite':
         specifier: 'catalog:'
         version: 2.6.0
+      jschardet:
+        specifier: 'catalog:'
+        version: 4.1.0
     devDependencies:
       '@dbcluster/base':
         specifier: workspace:*
@@ -5634,6 +5643,11 @@ packages:
 
   js-yaml@4.3.3:
     resolution: {integrity: sha512-Ba8qCsNXxvfnGJyExbqwstn5IFwq8XC2HkzWmJasttDy0B+wDPhZ6CfwcSpSUcgjChic8VBPQG0yumFhofT0rQ==}
+    hasBin: true
+
+  jschardet@4.1.0:
+    resolution: {integrity: sha512-ighRZ11mb6l4m+xSKoivuqNj44qkObODXsAnnkkfYcY4JfYRnEgAe/w1c3mbnJtTQmLtfebAUfXGsUGUJImexg==}
+    engines: {node: '>=20'}
     hasBin: true
 
   jsesc@3.1.0:
@@ -10352,6 +10366,8 @@ snapshots:
   js-yaml@4.3.3:
     dependencies:
       argparse: 2.0.1
+
+  jschardet@4.1.0: {}
 
   jsesc@3.1.0: {}
 

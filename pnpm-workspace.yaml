@@ -60,6 +60,7 @@ catalog:
   hono: 4.13.19
   jest: 30.5.2
   jose: 6.2.17
+  jschardet: 4.1.0
   knex: 3.3.0
   kysely: 0.28.19
   leven: 4.1.0

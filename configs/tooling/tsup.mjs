@@ -103,18 +103,24 @@ const onlyPool = {
   },
 }
 
-/** string-width builds Unicode tables when it loads, which takes a seventh of a command's start. Most commands never call it. */
-const lateStringWidth = {
-  name: 'late-string-width',
+/** These libraries build tables when they load, which takes a large part of a program's start. Most runs never call them. */
+const LATE = {
+  'string-width': "let widthOf; export default (...given) => (widthOf ??= require('string-width').default)(...given)",
+  jschardet: "export const detectAll = (...given) => require('jschardet').detectAll(...given)",
+}
+
+const lateLibraries = {
+  name: 'late-libraries',
   setup(build) {
-    build.onResolve({ filter: /^string-width$/, namespace: 'file' }, ({ path, resolveDir }) => ({
+    const filter = new RegExp(`^(${Object.keys(LATE).join('|')})$`)
+    build.onResolve({ filter, namespace: 'file' }, ({ path, resolveDir }) => ({
       path,
       namespace: 'late',
       pluginData: resolveDir,
     }))
-    build.onLoad({ filter: /./, namespace: 'late' }, ({ pluginData: resolveDir }) => ({
+    build.onLoad({ filter: /./, namespace: 'late' }, ({ path, pluginData: resolveDir }) => ({
       resolveDir,
-      contents: "let widthOf; export default (...given) => (widthOf ??= require('string-width').default)(...given)",
+      contents: LATE[path],
     }))
   },
 }
@@ -134,7 +140,7 @@ export const application = (entry = ['src/main.ts'], { external = [], esbuildPlu
     // esbuild does it by itself; tsup's second pass over megabytes only takes time.
     treeshake: false,
     banner: { js: REQUIRE },
-    esbuildPlugins: [onlyVersion, onlyPool, lateStringWidth, ...esbuildPlugins],
+    esbuildPlugins: [onlyVersion, onlyPool, lateLibraries, ...esbuildPlugins],
     esbuildOptions(options) {
       options.conditions = ['@dbcluster/source']
     },

@@ -1,5 +1,5 @@
 import { open } from 'node:fs/promises'
-import { decodeUtf8 } from '@dbcluster/base'
+import { keyTextOf } from '@dbcluster/base'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
 import { type FetchKeySet, KEY_SET_MAX_BYTES } from './key-set.js'
 
@@ -40,7 +40,7 @@ const readText = async (path: string): Promise<string> => {
   try {
     const { size } = await file.stat()
     if (size > KEY_SET_MAX_BYTES) throw tooLarge(path)
-    return decodeUtf8(await file.readFile()).replace(/^\ufeff/, '')
+    return keyTextOf(await file.readFile()).replace(/^\ufeff/, '')
   } finally {
     await file.close()
   }

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises'
-import { decodeUtf8 } from '@dbcluster/base'
+import { keyTextOf } from '@dbcluster/base'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
 import { type Authenticator, type AuthenticatorInit, createAuthenticator } from './authenticator.js'
 import type { JwtIssuer } from './jwt-issuer.js'
@@ -50,7 +50,7 @@ const readIssuer = async ({ keyFile, jwks, ...issuer }: IssuerSource, logger: Lo
 
 const readKeyFile = (path: string): Promise<string> =>
   readFile(path)
-    .then(decodeUtf8)
+    .then(keyTextOf)
     .catch((cause: Error) => {
       throw new DbClusterError('CONFIG_INVALID', `the key of a JWT issuer cannot be read: ${cause.message}`, {
         hint: 'key_file in auth.jwt names a UTF-8 file that this process may read',

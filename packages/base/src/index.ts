@@ -1,7 +1,7 @@
 export { type Backoff, backoffMs, withJitter } from './backoff.js'
 export { BurstDetector } from './burst-detector.js'
 export { Deadline } from './deadline.js'
-export { decodeUtf8, isUtf16 } from './decode-utf8.js'
+export { decodeText, keyTextOf, unicodeEncodingOf } from './decode-text.js'
 export { descriptorsMax } from './descriptors-max.js'
 export { type DiskSpace, diskSpace, freeBytes } from './disk-space.js'
 export { filePieces } from './file-pieces.js'

@@ -1,4 +1,5 @@
 export { type Backoff, backoffMs, withJitter } from './backoff.js'
+export { decodeText } from './decode-text.js'
 export { KeyedLimit } from './keyed-limit.js'
 export { LruMap, type LruMapInit } from './lru-map.js'
 export { KeyedMutex, Mutex } from './mutex.js'

@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { isUtf16 } from '@dbcluster/base'
+import { decodeText } from '@dbcluster/base'
 import type { Static, TObject } from '@sinclair/typebox'
 import { checkEncoding } from './check-encoding.js'
 import { checkSchema, type Finding } from './check-schema.js'
@@ -102,8 +102,8 @@ const openDocument = ({ file, text, directory }: ConfigSources): YamlDocument =>
     const path = resolve(directory, file)
     const { size } = statSync(path)
     if (size > FILE_MAX_BYTES) return unreadable(`the file has ${size} bytes, expected at most ${FILE_MAX_BYTES}`)
-    const bytes = readFileSync(path)
-    return isUtf16(bytes) ? unreadable('the file is UTF-16; save it as UTF-8') : readYaml(bytes.toString(), source)
+    // `checkEncoding` refuses invalid bytes in values. In comments they do no harm.
+    return readYaml(decodeText(readFileSync(path)).text, source)
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error)
     return unreadable(`the file can't be read (${reason}); looked from ${directory}`)

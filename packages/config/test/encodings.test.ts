@@ -13,15 +13,16 @@ const dataDirOf = (bytes: Buffer): string => {
   return loadNodeConfig({ file: 'node.yaml', directory }).config.node.dataDir
 }
 
-test.each([
-  [Buffer.from(TEXT, 'latin1'), /node.yaml:2:13.*node.data_dir.*not UTF-8.*Latin-1/],
-  [Buffer.from(`\ufeff${TEXT}`, 'utf16le'), /UTF-16/],
-  [Buffer.from(TEXT, 'utf16le').swap16(), /UTF-16/],
-])('a file in another encoding is refused (%#)', (bytes, message) => {
-  expect(() => dataDirOf(bytes)).toThrow(message)
+test('a value in Latin-1 is refused', () => {
+  expect(() => dataDirOf(Buffer.from(TEXT, 'latin1'))).toThrow(/node.yaml:2:13.*node.data_dir.*not UTF-8.*Latin-1/)
 })
 
-test('so is a variable or an option', () => {
+test('UTF-16 is read, with or without a byte order mark', () => {
+  expect(dataDirOf(Buffer.from(`\ufeff${TEXT}`, 'utf16le'))).toBe('/données')
+  expect(dataDirOf(Buffer.from(TEXT, 'utf16le').swap16())).toBe('/données')
+})
+
+test('a variable or an option in Latin-1 is refused', () => {
   const value = Buffer.from('/données', 'latin1').toString()
   expect(() => loadNodeConfig({ directory, env: { DBCLUSTER_NODE__DATA_DIR: value } })).toThrow('not UTF-8')
   expect(() => loadNodeConfig({ directory, sets: [`backup.directory=${value}`] })).toThrow('not UTF-8')

@@ -235,6 +235,16 @@ test.each<[string, string | Uint8Array, string]>([
     Buffer.from('a,b\n1,Wa\xb3\xeasa\n2,Bia\xb3a', 'latin1'),
     'line 2: the text is neither',
   ],
+  [
+    'Czech, whose bytes are letters of windows-1252 too',
+    Buffer.from('a,b\n1,M\xecsto\n2,Dvo\xf8\xe1k\n3,p\xf9j\xe8ka', 'latin1'),
+    'line 2: the text is not UTF-8, and looks more like windows-1250',
+  ],
+  [
+    'Czech after a long text in ASCII',
+    Buffer.from(`a,b\n${'1,x\n'.repeat(40_000)}2,M\xecsto\n2,Dvo\xf8\xe1k\n3,p\xf9j\xe8ka`, 'latin1'),
+    'line 40002: the text is not UTF-8, and looks more like windows-1250',
+  ],
   ['letters of a Mac', Buffer.from('a,b\n1,Gr\x9fn', 'latin1'), 'line 2: the text is neither'],
   ['letters of DOS', Buffer.from('a,b\n1,K\x84se', 'latin1'), 'line 2: the text is neither'],
   ['two encodings', Buffer.from('a,b\n1,\xc3\xa9\n2,Zo\xeb\n', 'latin1'), 'line 3: "Zo\ufffd" is not UTF-8'],

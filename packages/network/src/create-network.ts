@@ -1,5 +1,5 @@
-import { Mutex } from '@dbcluster/base/portable'
 import type { Logger } from '@dbcluster/protocol'
+import pLimit from 'p-limit'
 import { type NetworkInit, resolveConfig } from './config.js'
 import { startHost, stopHost } from './host/host.js'
 import type { Network } from './network.js'
@@ -26,11 +26,11 @@ export const createNetwork =
     }
     for (const { peerId } of config.bootstrapPeers) want(peerId, [])
     // Starts and stops follow each other, however they are called.
-    const transitions = new Mutex()
+    const transitions = pLimit(1)
     return {
       peerId: parts.self,
-      start: () => transitions.run(() => startHost(parts)),
-      stop: () => transitions.run(() => stopHost(parts)),
+      start: () => transitions(() => startHost(parts)),
+      stop: () => transitions(() => stopHost(parts)),
       multiaddrs: () => connections.libp2p?.getMultiaddrs().map(String) ?? [],
       takesCancelSignal: true,
       connectedPeers: () => connections.peers(),

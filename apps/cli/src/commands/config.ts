@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { decodeText } from '@dbcluster/base'
 import { type ConfigSources, loadGatewayConfig, loadNodeConfig } from '@dbcluster/config'
 import { type Command, Option } from 'commander'
 import pc from 'picocolors'
@@ -38,7 +39,7 @@ const load = (kind: 'node' | 'gateway', sources: ConfigSources): { readonly warn
 /** A file with a `gateway` section is for a gateway. If the file cannot be read, the check itself reports that. */
 const kindOf = (path: string): 'node' | 'gateway' => {
   try {
-    return /^["']?gateway["']?\s*:/m.test(readFileSync(path, 'utf8')) ? 'gateway' : 'node'
+    return /^\ufeff?["']?gateway["']?\s*:/m.test(decodeText(readFileSync(path)).text) ? 'gateway' : 'node'
   } catch {
     return 'node'
   }

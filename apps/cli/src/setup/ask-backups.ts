@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { createBackupKey } from '@dbcluster/backup'
+import { keyTextOf } from '@dbcluster/base'
 import type { ParsedSet } from '@dbcluster/config'
 import { DbClusterError } from '@dbcluster/protocol'
 import { askSecret, askUser } from '../terminal/ask-user.js'
@@ -98,9 +99,11 @@ const ask = async (question: string, how = askUser): Promise<string> =>
   process.stdin.isTTY ? how(question, process.stderr) : ''
 
 const read = (file: string): Promise<string> =>
-  readFile(file, 'utf8').catch((cause: NodeJS.ErrnoException) => {
-    throw invalid(`${file} cannot be read: ${cause.code}`, 'name a file that exists')
-  })
+  readFile(file)
+    .then(keyTextOf)
+    .catch((cause: NodeJS.ErrnoException) => {
+      throw invalid(`${file} cannot be read: ${cause.code ?? cause.message}`, 'name a file that exists')
+    })
 
 const invalid = (message: string, hint: string): DbClusterError =>
   new DbClusterError('CONFIG_INVALID', message, { hint })

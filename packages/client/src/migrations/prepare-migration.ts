@@ -1,7 +1,7 @@
 import { LIMITS } from '@dbcluster/protocol/client'
 import { bytesToHex } from '@noble/hashes/utils.js'
-import { decodeText } from './decode-text.js'
 import { fileError } from './file-error.js'
+import { migrationText } from './migration-text.js'
 import { refuseTemplates } from './refuse-templates.js'
 import { changeOf, type Definition, definitionOf, type TableChange } from './table-changes.js'
 import type { MigrationSource } from './tool-order.js'
@@ -56,7 +56,7 @@ export const prepareMigration = async (source: MigrationSource): Promise<Checked
     const cause = `it has ${content.length} bytes, and no request may have more than ${LIMITS.requestMaxBytes}`
     throw fileError({ file }, cause, 'split it into several files')
   }
-  const { text, lineEnds } = decodeText(file, content)
+  const { text, lineEnds } = migrationText(file, content)
   const all = upStatements(file, { text, lineEnds })
   refuseTemplates(source, text, all)
   checkTransactions(file, all)

@@ -1,5 +1,5 @@
-import { decodeText } from './decode-text.js'
 import { fileError } from './file-error.js'
+import { migrationText } from './migration-text.js'
 
 const JOURNAL = /(?:^|[/\\])_journal\.json$/
 const PRISMA_LOCK = /(?:^|[/\\])migration_lock\.toml$/
@@ -65,7 +65,7 @@ export const sortedByDate = (sources: readonly MigrationSource[]): readonly Migr
 const byText = (sources: readonly MigrationSource[], keyOf = (name: string) => name): readonly MigrationSource[] =>
   [...sources].sort((one, other) => (keyOf(one.name) < keyOf(other.name) ? -1 : 1))
 
-const textOf = ({ file, content }: MigrationSource): string => decodeText(file, content).text
+const textOf = ({ file, content }: MigrationSource): string => migrationText(file, content).text
 
 const entriesOf = (text: string): readonly { readonly tag: string; readonly when?: number }[] | undefined => {
   try {

@@ -1,5 +1,5 @@
-import type { DecodedText } from './decode-text.js'
 import { fileError } from './file-error.js'
+import type { MigrationText } from './migration-text.js'
 import { type Position, Sections } from './sections.js'
 
 /** One statement of a migration. */
@@ -27,7 +27,7 @@ const SUBSTITUTION = /^--\s*\+goose\s+ENVSUB\s+ON/i
  * Splits a migration into its statements, and leaves out its down sections.
  * @throws DbClusterError `FILE_INVALID` for a quote or comment that is not closed, a special space outside of them, and an unclear mark
  */
-export const upStatements = (file: string, { text, lineEnds }: DecodedText): readonly FileStatement[] => {
+export const upStatements = (file: string, { text, lineEnds }: MigrationText): readonly FileStatement[] => {
   const statements: FileStatement[] = []
   let open: OpenStatement | undefined
   const close = (): void => {

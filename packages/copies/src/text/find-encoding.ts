@@ -1,5 +1,7 @@
 import { isAscii, isUtf8 } from 'node:buffer'
+import { unicodeEncodingOf } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
+import { guessOtherThanWestern, guessUtf16, textIn, WESTERN } from './guess-encoding.js'
 import { lineError, type OnNote, shown } from './line-error.js'
 import { headOf, lineAt, piecesOf, type TextSource } from './text-file.js'
 
@@ -12,10 +14,11 @@ export interface EncodingInit {
   readonly onNote: OnNote
 }
 
-/** What Excel and other programs for Windows write in Western Europe and America. */
-const WINDOWS = 'windows-1252'
-const NAME_IT =
-  'save the file as UTF-8, or name its encoding, such as windows-1250, windows-1251, macintosh, shift_jis or gbk (--encoding)'
+const nameIt = (examples = 'windows-1250, windows-1251, macintosh, shift_jis or gbk'): string =>
+  `save the file as UTF-8, or name its encoding, such as ${examples} (--encoding)`
+
+/** The detector gets so many different places with bytes that are not UTF-8. It scores only 16 KiB. */
+const PLACES_MAX = 600
 
 /** Finds out how a text file is encoded. @throws DbClusterError `FILE_INVALID` where a guess would be wrong; `INVALID_VALUE` */
 export const findEncoding = (path: string, init: EncodingInit): TextSource => {
@@ -23,11 +26,11 @@ export const findEncoding = (path: string, init: EncodingInit): TextSource => {
   const head = headOf({ path, encoding: 'utf-8', start: 0 })
   const mark = head.toString('hex', 0, 4)
   if (mark === 'fffe0000' || mark === '0000feff') throw lineError(1, 'the text is UTF-32', 'save the file as UTF-8')
-  if (/^(?:fffe|feff)/.test(mark)) return { path, encoding: mark < 'ff' ? 'utf-16be' : 'utf-16le', start: 2 }
+  if (/^(?:fffe|feff)/.test(mark)) return { path, encoding: unicodeEncodingOf(head), start: 2 }
   const utf8 = { path, encoding: 'utf-8', start: mark.startsWith('efbbbf') ? 3 : 0 }
   if (given !== undefined && given !== 'utf-8') return { ...utf8, encoding: given }
-  const wide = given === undefined ? utf16Of(head) : undefined
-  if (wide === undefined) return checkUtf8(utf8, given !== undefined || utf8.start > 0, init)
+  const wide = given ?? guessUtf16(head) ?? 'utf-8'
+  if (wide === 'utf-8') return checkUtf8(utf8, given !== undefined || utf8.start > 0, init)
   init.onNote(`the text was read as ${wide} (--encoding)`)
   return { path, encoding: wide, start: 0 }
 }
@@ -42,33 +45,42 @@ const knownName = (name: string): string => {
   }
 }
 
-/** Detects UTF-16 without a mark: in its ASCII characters, every second byte is zero. */
-export const utf16Of = (head: Buffer): string | undefined => {
-  const zeros = (side: number): number => head.filter((byte, at) => byte === 0 && at % 2 === side).length
-  if (!head.includes(0)) return undefined
-  const [even, odd] = [zeros(0), zeros(1)]
-  if (Math.max(even, odd) < Math.max(3, head.length / 8) || Math.min(even, odd) > Math.max(even, odd) / 8)
-    return undefined
-  return even > odd ? 'utf-16be' : 'utf-16le'
-}
-
 /** @param isDeclared whether the user or a byte order mark says that the text is UTF-8 */
 const checkUtf8 = (source: TextSource, isDeclared: boolean, { keepsBytes, onNote }: EncodingInit): TextSource => {
-  const { valid, invalid, notWestern, first } = countBytes(source)
+  const { valid, invalid, places, first } = countBytes(source)
   if (first === undefined) return source
   const line = lineAt(source, first.offset)
-  if (!isDeclared && invalid > valid && notWestern > invalid / 4)
-    throw lineError(line, `the text is neither UTF-8 nor ${WINDOWS}`, NAME_IT)
+  if (!isDeclared && invalid > valid) refuseOtherThanWestern([...places.values()], line)
   // Two letters of windows-1252 can be a character of UTF-8 by chance, but seldom are.
   if (!isDeclared && valid <= invalid / 20) {
-    const word = shown(new TextDecoder(WINDOWS).decode(first.word, { stream: true }))
-    onNote(`the text is not UTF-8, and was read as ${WINDOWS}: line ${line} has ${word} (--encoding)`)
-    return { ...source, encoding: WINDOWS }
+    const word = shown(textIn(WESTERN, first.word))
+    onNote(`the text is not UTF-8, and was read as ${WESTERN}: line ${line} has ${word} (--encoding)`)
+    return { ...source, encoding: WESTERN }
   }
   const cause = `${shown(first.word.toString())} is not UTF-8`
-  if (!keepsBytes) throw lineError(line, isDeclared ? cause : `${cause}, and other text of the file is`, NAME_IT)
+  if (!keepsBytes) throw lineError(line, isDeclared ? cause : `${cause}, and other text of the file is`, nameIt())
   onNote(`line ${line}: ${cause}; such bytes were kept as they are (--encoding)`)
   return source
+}
+
+/**
+ * What windows-1252 makes of other encodings: unused bytes, four other characters than ASCII in a row, or a sign between the letters of a word.
+ * The detector misses these in short texts, and in those of DOS and the Mac.
+ */
+const GARBLED = /[\x81\x8d\x8f\x90\x9d]|\P{ASCII}{4}|[A-Za-z][‚ƒ„†‡ˆ‰‹˜›¡-¦¯±³¶¹¾¿][a-z]|[a-z][ŠŒŽ”Ÿ][a-z]/u
+
+/** The detector's guess is only named. It is wrong too often for the rows to depend on it. */
+const refuseOtherThanWestern = (places: readonly Buffer[], line: number): void => {
+  const other = guessOtherThanWestern(Buffer.concat(places))
+  const garbled = places.filter((place) => GARBLED.test(textIn(WESTERN, place)))
+  if (garbled.length > places.length / 4)
+    throw lineError(line, `the text is neither UTF-8 nor ${WESTERN}`, nameIt(other))
+  if (other !== undefined)
+    throw lineError(
+      line,
+      `the text is not UTF-8, and looks more like ${other} than ${WESTERN}`,
+      nameIt(`${other} or ${WESTERN}`),
+    )
 }
 
 interface ByteCounts {
@@ -76,20 +88,13 @@ interface ByteCounts {
   valid: number
   /** Bytes that are not UTF-8. */
   invalid: number
-  /** Those of them that are unlikely in a Western text. */
-  notWestern: number
+  /** A sample of them with their context, by the bytes next to them. */
+  readonly places: Map<string, Buffer>
   first?: { readonly offset: number; readonly word: Buffer }
 }
 
-/** Western words have few letters with accents in a row, and windows-1252 leaves five bytes unused. */
-const NOT_WESTERN = /[\x80-\xff]{4}|[\x81\x8d\x8f\x90\x9d]/
-
-/** Signs of windows-1252 that no word has between its letters. They are letters in DOS, on a Mac, or in Central Europe. */
-const SIGN_IN_WORD =
-  /^[A-Za-z][\x82-\x84\x86-\x89\x8b\x98\x9b\xa1-\xa6\xaf\xb1\xb3\xb6\xb9\xbe\xbf][a-z]|^[a-z][\x8a\x8c\x8e\x94\x9f][a-z]/
-
 const countBytes = (source: TextSource): ByteCounts => {
-  const counts: ByteCounts = { valid: 0, invalid: 0, notWestern: 0 }
+  const counts: ByteCounts = { valid: 0, invalid: 0, places: new Map() }
   let rest: Buffer = Buffer.alloc(0)
   let before = 0
   for (const piece of piecesOf(source)) {
@@ -110,15 +115,23 @@ const countBytes = (source: TextSource): ByteCounts => {
 const countRuns = (bytes: Buffer, before: number, counts: ByteCounts): void => {
   const text = bytes.toString('latin1')
   for (const { 0: run, index } of text.matchAll(/[\x80-\xff]+/g)) {
-    if (isUtf8(bytes.subarray(index, index + run.length))) {
+    if (run.length > 1 && isUtf8(bytes.subarray(index, index + run.length))) {
       counts.valid += run.length / 2
       continue
     }
     counts.invalid += run.length
-    if (NOT_WESTERN.test(run) || SIGN_IN_WORD.test(text.slice(index - 1, index + 2))) counts.notWestern += run.length
+    const key = counts.places.size < PLACES_MAX && text.slice(Math.max(0, index - 2), index + 4)
+    if (key && !counts.places.has(key)) counts.places.set(key, placeAt(text, index))
     if (counts.first !== undefined) continue
     const start = index - (/\w*$/.exec(text.slice(Math.max(0, index - 20), index))?.[0].length ?? 0)
     const word = /^[\w \x80-\xff]*/.exec(text.slice(start, index + 40))?.[0] ?? run
     counts.first = { offset: before + index, word: Buffer.from(word, 'latin1') }
   }
+}
+
+/** The word at an index, with a little ASCII on both sides. Other context could end within a character of two bytes. */
+const placeAt = (text: string, index: number): Buffer => {
+  const before = /[ -~]*$/.exec(text.slice(Math.max(0, index - 10), index))?.[0]
+  const after = /^[@-\xff]{0,60}[ -~]{0,10}/.exec(text.slice(index, index + 70))?.[0]
+  return Buffer.from(`${before}${after}\n`, 'latin1')
 }

@@ -1,5 +1,5 @@
 import { DbClusterError } from '@dbcluster/protocol'
-import { utf16Of } from './find-encoding.js'
+import { guessUtf16 } from './guess-encoding.js'
 import { headOf } from './text-file.js'
 
 /** How many bytes are inspected. */
@@ -55,4 +55,4 @@ export const refuseForeignFile = (path: string): string => {
 }
 
 const isUtf16 = (head: Buffer): boolean =>
-  /^(?:fffe|feff)/.test(head.toString('hex', 0, 2)) || utf16Of(head) !== undefined
+  /^(?:fffe|feff)/.test(head.toString('hex', 0, 2)) || guessUtf16(head) !== undefined

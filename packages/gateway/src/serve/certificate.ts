@@ -2,7 +2,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { buffer } from 'node:stream/consumers'
 import { createSecureContext } from 'node:tls'
-import { decodeUtf8 } from '@dbcluster/base'
+import { keyTextOf } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
 
 /** A certificate chain and its private key, in PEM format. */
@@ -42,7 +42,7 @@ const readPem = async (file: string): Promise<string> => {
   try {
     const bytes = await buffer(createReadStream(file, { end: FILE_MAX_BYTES }))
     if (bytes.length > FILE_MAX_BYTES) throw new Error('it is larger than 1 MiB')
-    return decodeUtf8(bytes)
+    return keyTextOf(bytes)
   } catch (cause) {
     throw new DbClusterError('CONFIG_INVALID', `${file} cannot be read: ${(cause as Error).message}`, {
       hint: 'tls_cert_file and tls_key_file name PEM files that this process may read',

@@ -1,5 +1,5 @@
 import { chmod, readFile, stat } from 'node:fs/promises'
-import { decodeUtf8 } from '@dbcluster/base'
+import { keyTextOf } from '@dbcluster/base'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
 
 const octal = (mode: number): string => `0${(mode & 0o777).toString(8)}`
@@ -14,7 +14,7 @@ export const readSecretFile = async (file: string, logger: Logger): Promise<stri
   try {
     const { mode } = await stat(file)
     if ((mode & 0o077) !== 0) await closeToOthers(file, mode, logger)
-    return decodeUtf8(await readFile(file))
+    return keyTextOf(await readFile(file))
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return undefined
     if (cause instanceof DbClusterError) throw cause

@@ -1,9 +1,10 @@
+import { decodeText } from '@dbcluster/base/portable'
 import { fileError, lineAt } from './file-error.js'
 
 const SAVE_AS_UTF8 = 'save the file as UTF-8'
 
 /** The text of a migration. */
-export interface DecodedText {
+export interface MigrationText {
   /** Without a byte order mark, and with `\n` at the ends of lines. So it is the same on every system that checks the file out. */
   readonly text: string
   /** The end of each line, as it was written. Empty if all are `\n`. */
@@ -14,7 +15,7 @@ export interface DecodedText {
  * Reads a migration. Bytes are UTF-8 or UTF-16. Other encodings are not guessed: a wrong guess would be stored in every database.
  * @throws DbClusterError `FILE_INVALID`
  */
-export const decodeText = (file: string, content: string | Uint8Array): DecodedText => {
+export const migrationText = (file: string, content: string | Uint8Array): MigrationText => {
   const decoded = typeof content === 'string' ? content : decodeBytes(file, content)
   const text = decoded.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n')
   const zero = text.indexOf('\0')
@@ -25,18 +26,8 @@ export const decodeText = (file: string, content: string | Uint8Array): DecodedT
 }
 
 const decodeBytes = (file: string, bytes: Uint8Array): string => {
-  const encoding = encodingOf(bytes)
-  try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes)
-  } catch {
-    const text = new TextDecoder(encoding).decode(bytes)
-    const line = lineAt(text, text.indexOf('\ufffd'))
-    throw fileError({ file, line }, `the text is not ${encoding.toUpperCase()}`, SAVE_AS_UTF8)
-  }
-}
-
-/** SQL begins with an ASCII character, so UTF-16 without a mark has a zero in its first two bytes. */
-const encodingOf = ([first, second]: Uint8Array): string => {
-  if ((first === 0xff && second === 0xfe) || second === 0) return 'utf-16le'
-  return (first === 0xfe && second === 0xff) || first === 0 ? 'utf-16be' : 'utf-8'
+  const { text, encoding, isValid } = decodeText(bytes)
+  if (isValid) return text
+  const line = lineAt(text, text.indexOf('\ufffd'))
+  throw fileError({ file, line }, `the text is not ${encoding.toUpperCase()}`, SAVE_AS_UTF8)
 }
