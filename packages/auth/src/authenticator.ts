@@ -61,18 +61,18 @@ export interface Authenticator {
    */
   authenticate(credential: string | undefined): Promise<Principal>
   /** How long a credential that was just accepted needs no further check, unless it is a key that gets revoked. */
-  validForMs?(credential: string): number
+  validForMs(credential: string): number
   /** When an API key or a JWT that was just accepted expires, in milliseconds since 1970. */
-  expiryMs?(credential: string): number
+  expiryMs(credential: string): number
   /** The app of a key that the configuration has. */
   configuredApp(id: string): string | undefined
   /** The keys that the configuration has. */
-  configuredKeys?(): readonly ApiKeyRecord[]
+  configuredKeys(): readonly ApiKeyRecord[]
   /**
    * Signs a token in the name of a credential that was just accepted. The caller has checked that this allows as much.
    * @throws DbClusterError `FORBIDDEN` if the credential is such a token itself; `NOT_ADMITTED`
    */
-  signToken?(credential: string, claims: Omit<TokenClaims, 'iss' | 'key'>): string
+  signToken(credential: string, claims: Omit<TokenClaims, 'iss' | 'key'>): string
 }
 
 /**

@@ -19,7 +19,7 @@ export interface TokenClaims {
   readonly app: string
   readonly database: string
   readonly life: number
-  /** Absent: release 0.5.0 or an earlier one signed the token, or the life has no id. @internal */
+  /** Absent: the id of the life was unknown. @internal */
   readonly lifeId?: string | undefined
   readonly scope: 'read' | 'write'
   /** @internal */
@@ -39,7 +39,7 @@ const SUBJECT_MAX_CHARS = 256
 
 const part = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('base64url')
 const HEADER = `${part({ alg: 'HS256', typ: 'JWT', kid: 'dbcluster:database' })}.`
-/** Release 0.4.0 would ignore the claim `narrow`. It does not know this header, so it refuses the token. The signature covers the header. */
+/** A token with the claim `narrow` has a header of its own. The signature covers the header. */
 const NARROW_HEADER = `${part({ alg: 'HS256', typ: 'JWT', kid: 'dbcluster:rows' })}.`
 
 /** Whether a credential has the form of a token for one database. */

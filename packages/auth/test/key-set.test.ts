@@ -138,11 +138,11 @@ test('an ES256 issuer takes its keys from a mixed set, and reports the others on
 test('an accepted token needs no further check until its key set must be read again, or it expires', async () => {
   const { state, authenticator, authenticate } = world([first.jwk])
   const token = await sign(first.privateKey, 'first')
-  expect(authenticator.validForMs?.(token)).toBe(0)
+  expect(authenticator.validForMs(token)).toBe(0)
   await authenticate(token)
   state.nowMs += 260_000
-  expect(authenticator.validForMs?.(`shop:${token}`)).toBe(40_000)
+  expect(authenticator.validForMs(`shop:${token}`)).toBe(40_000)
   state.nowMs = START_MS + 1_000_000_000
   await authenticate(token)
-  expect(authenticator.validForMs?.(token)).toBe(5_000)
+  expect(authenticator.validForMs(token)).toBe(5_000)
 })

@@ -119,5 +119,5 @@ test.each([
   [{ expiresAtMs: NOW_MS + 7 }, 7],
 ])('an accepted key with %j needs no further check for %d ms', (init, validForMs) => {
   const { key, authenticator } = world(init)
-  expect(authenticator.validForMs?.(key)).toBe(validForMs)
+  expect(authenticator.validForMs(key)).toBe(validForMs)
 })

@@ -1,5 +1,4 @@
 export type { Answers, MonitorRequest } from './answers.js'
 export { isWriteStuck, summaryWithStuck } from './health/stuck-writes.js'
-export { type Gathered, REPORT_PROTOCOL, type ReportKind, Reports, type ReportsComponents } from './reports.js'
-export { type DatabaseSource, labelsField, type Page, Selection } from './selection.js'
-export { type View, viewOf } from './view.js'
+export { labelsField, Selection } from './selection.js'
+export { viewOf } from './view.js'

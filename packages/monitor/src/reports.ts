@@ -16,11 +16,7 @@ const REPORT_WITHIN_MS = 5_000
 
 /** What reports need of a node. */
 export interface ReportsComponents {
-  readonly coordinator: {
-    readonly roster: Roster | undefined
-    /** @deprecated It is not called. */
-    requireLevel?(level: number, feature: string): void
-  }
+  readonly coordinator: { readonly roster: Roster | undefined }
   readonly network: {
     readonly peerId: string
     connectedPeers(): readonly string[]

@@ -156,8 +156,7 @@ export class Selection {
   #slice(source: DatabaseSource, start: string, { after = '', limit }: NameRange): readonly DatabaseRecord[] {
     const { names } = this.#view
     if (names !== undefined) return names.filter((name) => name > after).flatMap((name) => recordOf(source, name))
-    // A source of an earlier release ignores the range.
-    return source.databases(start, { after, limit }).filter(({ name }) => name > after)
+    return source.databases(start, { after, limit })
   }
 
   #formsOf(name: string): readonly string[] {

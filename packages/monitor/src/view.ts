@@ -12,8 +12,8 @@ export interface View {
   readonly names?: readonly string[] | undefined
   /** @param name the full name */
   sees(name: string): boolean
-  /** Whether it may see only the present database of this full name, and no earlier one. @default false */
-  seesOnlyPresent?(name: string): boolean
+  /** Whether it may see only the present database of this full name, and no earlier one. */
+  seesOnlyPresent(name: string): boolean
 }
 
 /**

@@ -2,7 +2,8 @@ import { MetadataTable } from '@dbcluster/metadata'
 import { type DatabaseRecord, eachPage, type ListRequest, type Principal } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { type DatabaseSource, Selection, viewOf } from '../src/index.js'
+import { type DatabaseSource, Selection } from '../src/selection.js'
+import { viewOf } from '../src/view.js'
 
 const ACTOR = 'node/0123456789abcdef'
 const APP: Principal = { app: 'app', scope: 'read', subject: 'key:k' }

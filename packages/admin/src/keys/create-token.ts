@@ -33,10 +33,10 @@ export const createToken = (
     })
   const record = coordinator.database(internalName(app, database))
   if (record === undefined) throw notFound(database, 'create it first: a token cannot')
-  if (credential === undefined || authenticator.signToken === undefined)
+  if (credential === undefined)
     throw new DbClusterError('INVALID_REQUEST', 'this node cannot sign a token for this request')
   // The token must not outlive the caller's credential. Operators are exempt, because they can renew their one-minute credentials at will.
-  const makerEndsMs = operator ? Number.POSITIVE_INFINITY : (authenticator.expiryMs?.(credential) ?? 0)
+  const makerEndsMs = operator ? Number.POSITIVE_INFINITY : authenticator.expiryMs(credential)
   const exp = Math.min(Math.ceil((nowMs() + lifeMs) / 1_000), Math.floor(makerEndsMs / 1_000))
   const narrow = tables !== undefined ? rightsTo(tables) : rowsOnly ? {} : undefined
   const claims = {

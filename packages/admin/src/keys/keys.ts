@@ -87,7 +87,7 @@ export const keysNaming = (node: KeyListComponents, app: string, database: strin
       recordId: key.id,
       outlasts: key.grant?.life === undefined && isValid(node, key),
     }))
-  const configured = (node.authenticator.configuredKeys?.() ?? []).flatMap((key) => {
+  const configured = node.authenticator.configuredKeys().flatMap((key) => {
     const record = node.coordinator.key(key.id)
     const names = key.app === app && record?.grant === undefined && databasesOfKey(key, record)?.includes(database)
     return names ? { id: key.id, recordId: key.id, outlasts: record?.revoked !== true } : []

@@ -13,8 +13,8 @@ export interface CapacityComponents {
   readonly measure: () => Promise<CapacityReport>
   /** All databases of the network. */
   readonly databases: () => readonly DatabaseRecord[]
-  /** @internal How many databases one of those records stands for. @default 1 */
-  readonly countLike?: (record: DatabaseRecord) => number
+  /** @internal How many databases one of those records stands for. */
+  readonly countLike: (record: DatabaseRecord) => number
   readonly nowMs: () => number
 }
 
@@ -28,7 +28,7 @@ export const answerCapacity = (settings: CapacitySettings, components: CapacityC
       const databases = components.databases().map((record) => ({
         holders: effectiveReplicas(record).map(({ peerId }) => peerId),
         wanted: wantedReplicas(record),
-        count: components.countLike?.(record) ?? 1,
+        count: components.countLike(record),
       }))
       return calculateCapacity({ ...gathered, databases, settings, nowMs: components.nowMs() }, wish)
     },

@@ -86,7 +86,7 @@ const nodeCapacity = (member: Member, costs: Costs, nowMs: number): NodeCapacity
   const leftMs = growth > 0 ? (1_000 * report.disk.freeBytes) / growth : Number.POSITIVE_INFINITY
   return {
     ...{ peer_id: peerId, name: report.name, replicas: report.replicas, awake: report.awake, resources },
-    ...(report.maxAwake !== undefined && { max_awake: report.maxAwake }),
+    max_awake: report.maxAwake,
     first_limit: first,
     fits: fitsOf(first),
     disk_full_at: leftMs > FORECAST_MAX_MS ? null : new Date(nowMs + leftMs).toISOString(),

@@ -95,10 +95,7 @@ const measure = ({ reports, databases }: CapacityFacts): { [K in keyof Figures]?
   const forRecords = (replicas: number): number =>
     replicas * FIGURES.replicaMemory.value + countOf(databases) * FIGURES.databaseMemory.value
   return {
-    awakeShare: ratio(({ awake, awakePeak = 0, replicas }) => [
-      Math.min(Math.max(awake, awakePeak), replicas),
-      replicas,
-    ]),
+    awakeShare: ratio(({ awake, awakePeak, replicas }) => [Math.min(Math.max(awake, awakePeak), replicas), replicas]),
     awakeMemory: ratio(({ memoryUse }) => ofReplicas(memoryUse)),
     awakeCores: ratio(({ processorUse }) => ofReplicas(processorUse)),
     replicaDisk: ratio(({ sizes, replicas }) => sizes && [sizes.diskBytes * replicas, replicas]),

@@ -111,7 +111,7 @@ const hostsOf = (init: FillInit): readonly Host[] => {
 }
 
 /** A zone that all nodes share decides nothing. Without it, the search for a node mostly ends at the first one. */
-const siteOf = ({ peerId, report: { zone, host = peerId } }: Member, { members }: FillInit): Site => ({
+const siteOf = ({ peerId, report: { zone, host } }: Member, { members }: FillInit): Site => ({
   peerId,
   zone: members.every(({ report }) => report.zone === zone) ? peerId : zone,
   address: host,

@@ -19,7 +19,7 @@ interface Group {
 export const nodeLoss = (
   nodes: readonly Node[],
   databases: readonly PlacedDatabase[],
-  atOnce?: number,
+  atOnce: number,
 ): CapacityResult['node_loss'] => {
   const largest = nodes.reduce((most, node) => (node.replicas > most.replicas ? node : most))
   const verdict = (fits: boolean, summary: string) => ({ peer_id: largest.peer_id, fits, summary })
@@ -38,7 +38,7 @@ export const nodeLoss = (
   const groups = groupsOf(hit, [...room.keys()])
   const homeless = sumOf(groups, ({ targets, left }) => (targets.length === 0 ? left : 0))
   const takers = new Set(groups.flatMap(({ targets }) => targets).filter((id) => room.get(id) !== 0)).size
-  const pace = atOnce === undefined ? '' : `, up to ${Math.min(takers * atOnce, countOf(hit))} at a time`
+  const pace = `, up to ${Math.min(takers * atOnce, countOf(hit))} at a time`
   const left = unplaced(groups, room)
   const replicas = counted(countOf(hit), 'replica')
   if (left === 0) return verdict(true, `${ifLost} the other nodes can take its ${replicas}${pace}.`)

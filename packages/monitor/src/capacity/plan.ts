@@ -14,7 +14,6 @@ const DEFAULT_RANGES = { http: 5001, raft: 7001, size: 999 }
 const WIDE_RANGES = { http: 10_000, raft: 21_200, size: 11_200 }
 /** One of these is kept for repairs. */
 const AWAKE_MAX = WIDE_RANGES.size / PORTS_PER_AWAKE
-const AWAKE_MIN = 4
 /** The largest `max_databases` of a plan. A node that is so full needs over a minute to start. */
 const REPLICAS_MAX = 200_000
 const TESTED_REPLICAS = 100_000
@@ -88,7 +87,7 @@ const maxAwakeFor = (
   { places, awake }: { readonly places: number; readonly awake: number },
   members: readonly Member[],
 ): number => {
-  const present = Math.min(AWAKE_MAX, ...members.map(({ report }) => report.maxAwake ?? AWAKE_MIN))
+  const present = Math.min(AWAKE_MAX, ...members.map(({ report }) => report.maxAwake))
   return Math.min(places, Math.max(present, Math.ceil(awake / PLANNED_SHARE) + 1))
 }
 

@@ -49,8 +49,7 @@ export const membersOf = (facts: CapacityFacts, figures: Figures): readonly Memb
 }
 
 /** Whether the coordinator may give a node new replicas at all. */
-export const takesReplicas = ({ report }: Member): boolean =>
-  !report.draining && report.diskLow !== true && report.places > 0
+export const takesReplicas = ({ report }: Member): boolean => !report.draining && !report.diskLow && report.places > 0
 
 const usedBy = (report: CapacityReport, figures: Figures, databases: number): Member['used'] => {
   const { replicas, awake, ports, disk, memoryUse, processorUse } = report
@@ -77,7 +76,7 @@ const totalOf = (report: CapacityReport, resource: Resource, used: number): numb
 }
 
 /** The most replicas that can be awake on a node. */
-export const mostAwake = ({ places, replicas, maxAwake = Number.POSITIVE_INFINITY }: CapacityReport): number =>
+export const mostAwake = ({ places, replicas, maxAwake }: CapacityReport): number =>
   Math.min(Math.max(places, replicas), maxAwake)
 
 /**

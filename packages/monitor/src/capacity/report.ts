@@ -27,19 +27,19 @@ export interface WakeRate {
 export interface CapacityReport {
   readonly name: string
   readonly draining: boolean
-  /** `node.zone`, and the address of its host. Nodes without one count as one zone, or as hosts of their own. */
+  /** `node.zone`, and the address of its host. Nodes without a zone count as one zone. */
   readonly zone?: string
-  readonly host?: string
+  readonly host: string
   /** Its disk is nearly full, so it takes no new replicas. */
-  readonly diskLow?: boolean
+  readonly diskLow: boolean
   readonly replicas: number
   readonly awake: number
-  /** The most replicas that were awake at one time in the last day. @default `awake` */
-  readonly awakePeak?: number
+  /** The most replicas that were awake at one time in the last day. */
+  readonly awakePeak: number
   /** `database.max_databases`. */
   readonly places: number
-  /** `database.max_awake`. @default no limit */
-  readonly maxAwake?: number
+  /** `database.max_awake`. */
+  readonly maxAwake: number
   /** Absent: not measured yet. @internal */
   readonly wakes?: WakeRate | undefined
   /** In pairs. Those of sleeping replicas are free. */
@@ -75,10 +75,8 @@ export interface CapacitySettings {
   readonly replicationFactor: number
   /** False if `database.hibernation_timeout` is 0. */
   readonly sleeps: boolean
-  /** @deprecated It is not used: members do not count against `node.max_connections`. */
-  readonly maxConnections?: number
   /** `database.replacements_at_once`. */
-  readonly replacementsAtOnce?: number
+  readonly replacementsAtOnce: number
   readonly databasesPerApp: number
   /** Present if a bucket gets the history. */
   readonly bucket?: { readonly historyIntervalMs: number; readonly mergeIntervalMs: number } | undefined

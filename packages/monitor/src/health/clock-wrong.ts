@@ -15,7 +15,7 @@ export const CLOCK_WRONG: Condition = {
   threshold: CLOCK_TOLERANCE_MS / 1_000,
   forMs: 60_000,
   find: (situation) =>
-    measured(situation).flatMap(({ node, clockSkewMs = 0 }) => {
+    measured(situation).flatMap(({ node, clockSkewMs }) => {
       if (Math.abs(clockSkewMs) <= CLOCK_TOLERANCE_MS) return []
       const label = situation.names.label(node)
       return {

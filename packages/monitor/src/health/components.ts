@@ -28,27 +28,10 @@ export interface HealthComponents {
   readonly reports: Pick<Reports, 'define'>
   /** Why this node is dormant, or not admitted. Called only while that is so. */
   readonly admissionWait: () => NonNullable<Situation['waiting']>
-  /** Of new databases. @default 3 */
-  readonly replicationFactor?: number
+  /** Of new databases. */
+  readonly replicationFactor: number
   /** It must not reject. */
-  readonly measure: () => Promise<
-    Pick<
-      Vitals,
-      | 'disk'
-      | 'backupLateMs'
-      | 'backupStore'
-      | 'history'
-      | 'acceptsAnyAudience'
-      | 'stuckWrites'
-      | 'scrub'
-      | 'wakes'
-      | 'clockSkewMs'
-      | 'unresolvedName'
-      | 'restoreTests'
-      | 'doubtedMembers'
-      | 'setBacks'
-    >
-  >
+  readonly measure: () => Promise<Omit<Vitals, 'healthy' | 'unreached' | 'requests'>>
   /** Absent: this node has no webhook. */
   readonly post: Post | undefined
   readonly logger: Logger

@@ -107,7 +107,7 @@ export const DAMAGE_FOUND: Condition = {
   forMs: MINUTE_MS,
   find: (situation) =>
     measured(situation).flatMap(({ node, scrub }) => {
-      if ((scrub?.damageAgeMs ?? DAMAGE_SHOWN_MS) >= DAMAGE_SHOWN_MS) return []
+      if ((scrub.damageAgeMs ?? DAMAGE_SHOWN_MS) >= DAMAGE_SHOWN_MS) return []
       const { label, argument } = situation.names
       return {
         node,
@@ -128,7 +128,7 @@ export const SCRUB_OVERDUE: Condition = {
   forMs: HOUR_MS,
   find: (situation) =>
     measured(situation).flatMap(({ node, scrub }) => {
-      if (scrub === undefined || scrub.intervalMs === 0 || scrub.ageMs <= scrub.intervalMs) return []
+      if (scrub.intervalMs === 0 || scrub.ageMs <= scrub.intervalMs) return []
       const label = situation.names.label(node)
       const which = scrub.unverified > 0 ? counted(scrub.unverified, 'replica', 'replicas') : 'all its replicas'
       return {

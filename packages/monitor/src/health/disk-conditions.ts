@@ -59,7 +59,7 @@ export const DATABASES_SET_BACK: Condition = {
   threshold: 0,
   forMs: MINUTE_MS,
   find: (situation) => {
-    const count = measured(situation).reduce((sum, { setBacks = 0 }) => sum + setBacks, 0)
+    const count = measured(situation).reduce((sum, { setBacks }) => sum + setBacks, 0)
     if (count === 0) return []
     const headline = `${counted(count, 'database was', 'databases were')} set back`
     return [

@@ -71,7 +71,7 @@ export class EventLog {
 const visibleIn = (list: readonly Entry[], view: View): readonly Entry[] => {
   const earlier = new Set<string>()
   return list.filter(({ name = '', kind }) => {
-    if (kind === 'deleted' && view.seesOnlyPresent?.(name) === true) earlier.add(name)
+    if (kind === 'deleted' && view.seesOnlyPresent(name)) earlier.add(name)
     return view.sees(name) && !earlier.has(name)
   })
 }

@@ -28,23 +28,22 @@ export interface Vitals {
   /** Absent: the node keeps no history. Without `gapAgeMs`, it has found no gap since its start. */
   readonly history?: { readonly lagMs: number; readonly gapAgeMs?: number }
   /** How far its clock is ahead of the other nodes; 0 within the tolerance. */
-  readonly clockSkewMs?: number
+  readonly clockSkewMs: number
   /** Its advertised name, while that does not resolve. @internal */
   readonly unresolvedName?: string | undefined
   /** The members that it knows to wait with an old disk, and to run twice. */
   readonly doubtedMembers?: Readonly<Record<'old' | 'cloned', readonly string[]>> | undefined
   /** The databases that it has recently found set back behind their backups. */
-  readonly setBacks?: number
+  readonly setBacks: number
   /** Absent: the node tests no restores. @internal */
   readonly restoreTests?: RestoreTestsStatus | undefined
   /** It runs release 0.6.0, and one of its JWT issuers has no audience. Later releases refuse such tokens. */
   readonly acceptsAnyAudience?: boolean
   /** Databases whose replica on this node is stuck in a write. */
-  readonly stuckWrites?: readonly string[]
-  /** Absent: it runs a release before 0.6.0. @internal */
-  readonly scrub?: ScrubVitals
-  /** The replicas that wait to wake, and how long one more would wait. Absent before 0.6.0. @internal */
-  readonly wakes?: { readonly waiting: number; readonly waitMs: number }
+  readonly stuckWrites: readonly string[]
+  readonly scrub: ScrubVitals
+  /** The replicas that wait to wake, and how long one more would wait. */
+  readonly wakes: { readonly waiting: number; readonly waitMs: number }
   readonly requests: RequestCounts
 }
 
@@ -161,7 +160,7 @@ export type StuckNodes = ReadonlyMap<string, readonly string[]>
 /** Collects the stuck writes of all reports. */
 export const stuckNodesOf = (reports: ReadonlyMap<string, Vitals>): StuckNodes => {
   const nodes = new Map<string, readonly string[]>()
-  for (const [peerId, { stuckWrites = [] }] of reports)
+  for (const [peerId, { stuckWrites }] of reports)
     for (const name of stuckWrites) nodes.set(name, [...(nodes.get(name) ?? []), peerId])
   return nodes
 }

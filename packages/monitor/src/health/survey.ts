@@ -126,7 +126,7 @@ export class Survey {
 
   /** The situation of the network and of these databases. */
   situation(reports: HealthReports, databases: readonly GroupPart[]): Situation {
-    const { coordinator, network, admissionWait, replicationFactor = 3 } = this.#components
+    const { coordinator, network, admissionWait, replicationFactor } = this.#components
     const { members } = this
     const nodes = coordinator.nodes()
     const stopping = new Set(nodes.filter(({ info }) => info.value.stopping === true).map(({ peerId }) => peerId))

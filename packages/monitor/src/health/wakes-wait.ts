@@ -12,7 +12,7 @@ export const WAKES_WAIT: Condition = {
   appStep: 'Send refused writes again after `Retry-After`, and tell the operator of the network.',
   find: (situation) =>
     measured(situation).flatMap(({ node, wakes }) => {
-      if (wakes === undefined || wakes.waitMs <= 1_000 * WAIT_MAX_SECONDS) return []
+      if (wakes.waitMs <= 1_000 * WAIT_MAX_SECONDS) return []
       const name = situation.names.label(node)
       const waiting = counted(wakes.waiting, 'database waits', 'databases wait')
       return {

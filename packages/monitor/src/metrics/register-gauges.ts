@@ -43,34 +43,34 @@ export interface NodeGauges {
   /** Replicas on this node by what they do: `active`, `stopped` (asleep), `starting`, … */
   replicas(): ReadonlyMap<string, number>
   /** Undefined while the node starts or stops. */
-  places?(): PlacesStatus | undefined
+  places(): PlacesStatus | undefined
   /** Requests that were refused with `DATABASE_WAKING`. @internal */
-  wakesRefused?(): number
+  wakesRefused(): number
   /** Databases that this node knows of. */
   databases(): number
   health(): DatabasesHealth
   /** Databases that lack a migration of their template. @internal */
-  behind?(): number
+  behind(): number
   /** Databases whose majority is in one of several zones. @internal */
-  inOneZone?(): number
+  inOneZone(): number
   /** @internal */
-  readonly scrub?: ScrubGauges
+  readonly scrub: ScrubGauges
   /** Replicas on this node that are stuck in a write. */
-  stuckWrites?(): number
+  stuckWrites(): number
   /** The share of the network's room for databases that is free. Undefined while too few nodes take replicas. */
-  room?(): number | undefined
+  room(): number | undefined
   /** Bytes on disk of replicas on this node, by database. A node with many leaves out those that sleep and are not among `used`. */
   sizes(used?: readonly string[]): Promise<ReadonlyMap<string, number>>
   /** The file system of the data directory, in bytes. */
   disk(): Promise<{ readonly free: number; readonly size: number }>
   /** @internal */
-  clockSkewMs?(): number
+  clockSkewMs(): number
   /** @internal */
-  isNameUnresolved?(): boolean
+  isNameUnresolved(): boolean
   /** @internal */
-  restoreTests?(): RestoreTestsStatus | undefined
+  restoreTests(): RestoreTestsStatus | undefined
   /** @internal */
-  diskCopies?(): Readonly<Record<'old' | 'cloned' | 'setBacks', number>>
+  diskCopies(): Readonly<Record<'old' | 'cloned' | 'setBacks', number>>
   /** Whether this node is a member of the network. */
   admitted(): boolean
   /** The level in use. */
@@ -86,7 +86,7 @@ export interface NodeGauges {
   /** Applications and gateways disconnected for what they made it hold, since it was started. */
   guestsDisconnected(): number
   /** What this node publishes about its repairs and its balancer. */
-  placement?(): Pick<NodeInfo, 'repairs' | 'balancer'> | undefined
+  placement(): Pick<NodeInfo, 'repairs' | 'balancer'> | undefined
 }
 
 /** Adds the gauges of a node to its metrics. */
@@ -115,20 +115,20 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labels: D
   gauge(
     'dbcluster_node_writes_stuck',
     'Replicas on this node that have been applying one write for over 30 s',
-    () => gauges.stuckWrites?.() ?? 0,
+    gauges.stuckWrites,
   )
   gauge(
     'dbcluster_node_database_room_ratio',
     'Share of the databases that max_databases allows in the network that can still be created',
-    () => gauges.room?.() ?? 1,
+    () => gauges.room() ?? 1,
   )
   gauge(
     'dbcluster_node_clock_skew_seconds',
     'How far the clock of this node is ahead of the other nodes; 0 within a second',
-    () => (gauges.clockSkewMs?.() ?? 0) / 1_000,
+    () => gauges.clockSkewMs() / 1_000,
   )
   gauge('dbcluster_node_name_unresolved', '1 while the advertised name of this node does not resolve, else 0', () =>
-    Number(gauges.isNameUnresolved?.() ?? false),
+    Number(gauges.isNameUnresolved()),
   )
   for (const [name, help, key] of [
     ['dbcluster_node_old_disks', 'Members that wait with an older copy of their disk', 'old'],
@@ -139,16 +139,12 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labels: D
       'setBacks',
     ],
   ] as const)
-    gauge(name, help, () => gauges.diskCopies?.()[key] ?? 0)
+    gauge(name, help, () => gauges.diskCopies()[key])
   gauge('dbcluster_node_admitted', '1 while this node is a member of the network, else 0', () =>
     Number(gauges.admitted()),
   )
   gauge('dbcluster_node_network_level', 'The level in use. It rises when all members are upgraded', gauges.level)
-  registerPlaces(
-    registry,
-    () => gauges.places?.(),
-    () => gauges.wakesRefused?.() ?? 0,
-  )
+  registerPlaces(registry, gauges.places, gauges.wakesRefused)
   gauge('dbcluster_node_members', 'Members of the network, this node included', gauges.members)
   gauge('dbcluster_node_connected_nodes', 'Other members that this node is connected to', gauges.connectedNodes)
   gauge(
@@ -179,17 +175,17 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labels: D
   gauge(
     'dbcluster_node_restore_test_age_seconds',
     'Time since this node has finished a test of a restore; -1 before the first',
-    () => (gauges.restoreTests?.()?.last?.ageMs ?? -1_000) / 1_000,
+    () => (gauges.restoreTests()?.last?.ageMs ?? -1_000) / 1_000,
   )
   gauge(
     'dbcluster_node_restore_tests_failing',
     'Databases whose last test of a restore by this node failed',
-    () => gauges.restoreTests?.()?.failed.length ?? 0,
+    () => gauges.restoreTests()?.failed.length ?? 0,
   )
   gauge(
     'dbcluster_node_restore_test_late_seconds',
     'How long this node has tried to finish a test of a restore',
-    () => (gauges.restoreTests?.()?.lateMs ?? 0) / 1_000,
+    () => (gauges.restoreTests()?.lateMs ?? 0) / 1_000,
   )
   gauge('dbcluster_node_backup_store_wrong', '1 while the backup store lacks the id that this node remembers', () =>
     Number(gauges.backups().store?.isWrong === true),
@@ -230,15 +226,15 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labels: D
   gauge(
     'dbcluster_node_databases_behind',
     'Databases of the network that lack a migration of their template',
-    () => gauges.behind?.() ?? 0,
+    gauges.behind,
   )
   gauge(
     'dbcluster_node_databases_in_one_zone',
     'Databases of the network that have the majority of their replicas in one of several zones',
-    () => gauges.inOneZone?.() ?? 0,
+    gauges.inOneZone,
   )
   gauge('dbcluster_node_balancing', '1 while the balancer has replicas to move away from this node, else 0', () =>
-    Number((gauges.placement?.()?.balancer ?? 'off') !== 'off'),
+    Number((gauges.placement()?.balancer ?? 'off') !== 'off'),
   )
   new Gauge({
     name: 'dbcluster_node_repairs',
@@ -246,7 +242,7 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labels: D
     labelNames: ['state'],
     registers,
     collect() {
-      const repairs = gauges.placement?.()?.repairs
+      const repairs = gauges.placement()?.repairs
       for (const state of ['waiting', 'running', 'stuck', 'done'] as const) this.set({ state }, repairs?.[state] ?? 0)
     },
   })

@@ -11,11 +11,10 @@ export type ScrubGauges = () => ScrubVitals & {
   readonly damaged: readonly Pick<DamagedDatabase, 'state'>[]
 }
 
-const NO_SCRUB: ScrubGauges = () => ({ ageMs: 0, intervalMs: 0, unverified: 0, visits: {}, found: {}, damaged: [] })
 const STATES = ['repairing', 'no_majority', 'no_sound_copy', 'differing', 'uncompared'] as const
 
 /** Adds the metrics of the scrub and of damage. */
-export const registerScrubMetrics = (registry: Registry, read: ScrubGauges = NO_SCRUB): void => {
+export const registerScrubMetrics = (registry: Registry, read: ScrubGauges): void => {
   const registers = [registry]
   const gauge = (name: string, help: string, value: () => number): Gauge =>
     new Gauge({

@@ -41,7 +41,7 @@ export const watchCapacity = (watched: Watched, census: Census): MonitorPart<'ca
       replicas: info?.databases ?? hosted().length,
       awake: awake().filter((name) => replicas.get(name) !== undefined).length,
       places: database.maxDatabases,
-      ...(database.maxAwake !== undefined && { maxAwake: database.maxAwake }),
+      maxAwake: database.maxAwake,
       ports: {
         total: ports.total,
         free: ports.free({ http: takenOn('127.0.0.1'), raft: takenOn(config.node.advertiseAddress) }),
@@ -51,7 +51,7 @@ export const watchCapacity = (watched: Watched, census: Census): MonitorPart<'ca
   const settings = {
     replicationFactor: database.replicationFactor,
     sleeps: database.hibernationTimeoutMs > 0,
-    ...(database.replacementsAtOnce !== undefined && { replacementsAtOnce: database.replacementsAtOnce }),
+    replacementsAtOnce: database.replacementsAtOnce,
     databasesPerApp: config.limits.databasesPerApp,
     bucket: bucketOf(config),
   }

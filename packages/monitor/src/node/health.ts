@@ -11,7 +11,7 @@ import type { Watched } from './part.js'
 /** The overview, the map of replicas, and the webhook. */
 export const watchHealth = (watched: Watched, scrub: () => ScrubVitals): Health => {
   const { config, coordinator, network, reports, backups, admissionWait, logger, clock } = watched
-  const nowMs = clock?.nowMs ?? Date.now
+  const { nowMs } = clock
   const { webhookUrl } = config.alerts
   const health: Health = new Health({
     coordinator,
@@ -32,8 +32,8 @@ export const watchHealth = (watched: Watched, scrub: () => ScrubVitals): Health 
       ...backupVitalsOf(backups?.status(), nowMs()),
       doubtedMembers: coordinator.doubtedMembers,
       ...(watched.restoreTests && { restoreTests: watched.restoreTests.status() }),
-      clockSkewMs: clock?.skewMs ?? 0,
-      unresolvedName: watched.ownName?.unresolved,
+      clockSkewMs: clock.skewMs,
+      unresolvedName: watched.ownName.unresolved,
     }),
     post: webhookUrl === undefined ? undefined : postTo(webhookUrl),
   })

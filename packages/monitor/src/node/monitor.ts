@@ -57,13 +57,13 @@ export const createMonitor = (given: MonitorComponents, sources: UsageSources): 
         diskCopies: () => ({
           old: given.coordinator.doubtedMembers?.old.length ?? 0,
           cloned: given.coordinator.doubtedMembers?.cloned.length ?? 0,
-          setBacks: recentSetBacks(given.backups?.status().setBacks, (given.clock?.nowMs ?? Date.now)()),
+          setBacks: recentSetBacks(given.backups?.status().setBacks, given.clock.nowMs()),
         }),
         restoreTests: () => given.restoreTests?.status(),
-        clockSkewMs: () => given.clock?.skewMs ?? 0,
-        isNameUnresolved: () => given.ownName?.unresolved !== undefined,
+        clockSkewMs: () => given.clock.skewMs,
+        isNameUnresolved: () => given.ownName.unresolved !== undefined,
         scrub: scrub.gauges,
-        wakesRefused: () => given.gates.refusals ?? 0,
+        wakesRefused: () => given.gates.refusals,
         stuckWrites: () => stuckWritesOf(watched, health.census).length,
       })
     },

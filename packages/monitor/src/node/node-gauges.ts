@@ -10,16 +10,25 @@ import type { Watched } from './part.js'
 
 /** What the gauges of one node are read from. */
 export interface GaugeSources extends Pick<Watched, 'backups' | 'version' | 'rqliteVersion'> {
-  readonly coordinator: Pick<Watched['coordinator'], 'roster' | 'admitted' | 'level' | 'places'> &
-    Partial<Pick<Watched['coordinator'], 'nodes'>>
+  readonly coordinator: Pick<Watched['coordinator'], 'roster' | 'admitted' | 'level' | 'places' | 'nodes'>
   readonly census: Census
   readonly network: Pick<Watched['network'], 'peerId' | 'connectedPeers' | 'health' | 'stats'>
   /** Returns the size of a replica's directory in bytes. */
   readonly diskBytes: (name: string) => Promise<number>
   readonly dataDir: string
-  /** The replication factor of new databases. @default 3 */
-  readonly replicationFactor?: number
+  /** The replication factor of new databases. */
+  readonly replicationFactor: number
 }
+
+/** The gauges that the monitor adds from its other parts. */
+type OtherGauge =
+  | 'diskCopies'
+  | 'restoreTests'
+  | 'clockSkewMs'
+  | 'isNameUnresolved'
+  | 'scrub'
+  | 'wakesRefused'
+  | 'stuckWrites'
 
 /** The gauges of one node. They read only local state, so a scrape is quick, and works while other nodes are down. */
 export const nodeGauges = ({
@@ -31,8 +40,8 @@ export const nodeGauges = ({
   version,
   rqliteVersion,
   backups,
-  replicationFactor = 3,
-}: GaugeSources): NodeGauges => {
+  replicationFactor,
+}: GaugeSources): Omit<NodeGauges, OtherGauge> => {
   /** The local replicas whose size is reported. A node with over `DATABASE_LABELS_MAX` replicas reports only the awake or recently used ones. */
   const measured = (used: readonly string[]): readonly string[] => {
     const groups = census.groupsOn(network.peerId)
@@ -45,7 +54,7 @@ export const nodeGauges = ({
     behind: () => census.stamps.behind().length,
     inOneZone: () => {
       const members = coordinator.roster?.members.map(({ peerId }) => peerId) ?? []
-      const groups = groupsInOneZone(census.groups(), coordinator.nodes?.() ?? [], members)
+      const groups = groupsInOneZone(census.groups(), coordinator.nodes(), members)
       return groups.reduce((sum, { names }) => sum + names.size, 0)
     },
     health: () => healthOf({ coordinator, census, network }),
@@ -57,7 +66,7 @@ export const nodeGauges = ({
     },
     room: () => {
       const members = coordinator.roster?.members.map(({ peerId }) => peerId) ?? []
-      return coordinator.admitted ? roomOf(coordinator.nodes?.() ?? [], members, replicationFactor)?.share : undefined
+      return coordinator.admitted ? roomOf(coordinator.nodes(), members, replicationFactor)?.share : undefined
     },
     places: () => coordinator.places,
     admitted: () => coordinator.admitted,
@@ -70,7 +79,7 @@ export const nodeGauges = ({
     },
     backups: () => backups?.status() ?? { failing: 0, failures: 0, lateMs: 0 },
     guestsDisconnected: () => network.stats().guestsDisconnected,
-    placement: () => coordinator.nodes?.().find(({ peerId }) => peerId === network.peerId)?.info.value,
+    placement: () => coordinator.nodes().find(({ peerId }) => peerId === network.peerId)?.info.value,
     replicas: () => {
       const counts = new Map<string, number>()
       for (const { sample, names } of census.groupsOn(network.peerId)) {

@@ -16,12 +16,11 @@ interface WatchedConfig {
     readonly name: string
     readonly dataDir: string
     readonly advertiseAddress: string
-    readonly maxConnections: number
   }
   readonly database: {
     readonly maxDatabases: number
-    readonly replacementsAtOnce?: number
-    readonly maxAwake?: number
+    readonly replacementsAtOnce: number
+    readonly maxAwake: number
     readonly replicationFactor: number
     readonly hibernationTimeoutMs: number
     /** @default 0 @internal */
@@ -38,18 +37,16 @@ interface WatchedConfig {
   readonly log: { readonly slowQueryMs: number }
 }
 
-interface WatchedCoordinator
-  extends Omit<HealthComponents['coordinator'], 'ownReplica'>,
-    Pick<ReportsComponents['coordinator'], 'requireLevel'> {
+interface WatchedCoordinator extends Omit<HealthComponents['coordinator'], 'ownReplica'> {
   /** @internal */
   readonly ask: ScrubCoordinator['ask']
   /** @internal */
   readonly record: ScrubCoordinator['record']
   /** @internal */
-  readonly doubtedMembers?: Vitals['doubtedMembers']
-  readonly places?: PlacesStatus | undefined
+  readonly doubtedMembers: Vitals['doubtedMembers']
+  readonly places: PlacesStatus | undefined
   database(name: string): DatabaseRecord | undefined
-  countDatabases?(app?: string): number
+  countDatabases(app?: string): number
   ownReplica(name: string): {
     readonly leads?: boolean
     readonly awakeBecause?: string | undefined
@@ -101,19 +98,19 @@ export interface MonitorComponents extends Pick<HealthComponents, 'admissionWait
   readonly gates: {
     of(name: string): { readonly inFlight: number; readonly lastQueryAt: Date | undefined }
     /** @internal */
-    readonly refusals?: number
+    readonly refusals: number
   }
   /** Undefined without a store for them. */
   readonly backups: { status(): BackupsStatus } | undefined
-  /** Undefined on a node that tests no restores. @internal */
-  readonly restoreTests?: { status(): RestoreTestsStatus } | undefined
+  /** Undefined on a node that tests no restores. */
+  readonly restoreTests: { status(): RestoreTestsStatus } | undefined
   /** Has the advertised name while that does not resolve. @internal */
-  readonly ownName?: { readonly unresolved: string | undefined }
+  readonly ownName: { readonly unresolved: string | undefined }
   readonly logTap: LogTap
   readonly metrics: Pick<NodeMetrics, 'clientRequests' | 'watch'>
   readonly logger: Logger
-  /** @default the clock of this machine, which counts as right @internal */
-  readonly clock?: { readonly skewMs: number; readonly nowMs: () => number }
+  /** The time of the network. */
+  readonly clock: { readonly skewMs: number; readonly nowMs: () => number }
 }
 
 /** What the parts of the monitor share. */

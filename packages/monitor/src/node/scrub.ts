@@ -15,7 +15,7 @@ import type { MonitorPart, Watched } from './part.js'
 export interface ScrubPart extends MonitorPart<ScrubOperation> {
   vitals(): ScrubVitals
   readonly gauges: ScrubGauges
-  /** What the overview shows of the scrub: all of it to an operator, once the network has checksums. */
+  /** What the overview shows of the scrub: all of it to an operator, once the node serves. */
   inOverview(principal: Principal): Promise<Pick<OverviewResult, 'scrub'>>
 }
 
@@ -32,7 +32,7 @@ export type ScrubWatched = Pick<Watched, 'reports' | 'logTap' | 'logger' | 'cloc
 /** The scrub, the list of repairs, and the operations on them. */
 export const watchScrub = (watched: ScrubWatched, census: Census): ScrubPart => {
   const { config, coordinator, reports, logger } = watched
-  const components = { coordinator, logger, peerId: watched.network.peerId, nowMs: watched.clock?.nowMs ?? Date.now }
+  const components = { coordinator, logger, peerId: watched.network.peerId, nowMs: watched.clock.nowMs }
   const file = <T>(name: string): StateFile<T> => new StateFile(join(config.node.dataDir, name), logger)
   const scrubber = new Scrubber(config.database.scrubIntervalMs ?? 0, components, file('scrub.json'))
   const repairs = new RepairList(components, file('repairs.json'))

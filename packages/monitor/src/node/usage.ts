@@ -11,9 +11,7 @@ import type { MonitorPart, Watched } from './part.js'
 const SAMPLE_EVERY_MS = 20_000
 
 /** What usage needs of the parts of a node that are built after the monitor. */
-export interface UsageSources extends Pick<UsageComponents, 'explain'> {
-  /** @internal */
-  readonly schemaNames?: UsageComponents['schemaNames']
+export interface UsageSources extends Pick<UsageComponents, 'explain' | 'schemaNames'> {
   /** Resolves when the serving processes have delivered their counts. */
   flushServing(): Promise<void> | undefined
 }
@@ -35,7 +33,7 @@ export const watchUsage = (
     flushServing,
     stuckReplicas,
     candidates,
-  }: UsageSources & Required<Pick<UsageComponents, 'stuckReplicas' | 'candidates'>>,
+  }: UsageSources & Pick<UsageComponents, 'stuckReplicas' | 'candidates'>,
   onRequests: (code: string, count: number) => void,
 ): UsagePart => {
   const { config, coordinator, network, logTap, logger, reports } = watched
@@ -50,7 +48,7 @@ export const watchUsage = (
     ledger,
     own: hostedActivity(watched),
     databases: (prefix, range) => coordinator.databases(prefix, range),
-    count: (app) => coordinator.countDatabases?.(app),
+    count: (app) => coordinator.countDatabases(app),
     reachable: () => new Set([network.peerId, ...network.connectedPeers().filter(isUp)]),
     flush: async () => {
       await flushServing()

@@ -84,7 +84,7 @@ export class Scrubber {
     return this.#requests
   }
 
-  /** For how long some replica may not have been verified. Undefined before the network has the level of checksums. */
+  /** For how long some replica may not have been verified. Undefined before the node serves. */
   get age(): { readonly ms: number; readonly isVerified: boolean } | undefined {
     return this.#since && { ms: this.#nowMs() - this.#since.atMs, isVerified: this.#since.isVerified }
   }

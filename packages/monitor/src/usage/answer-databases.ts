@@ -38,7 +38,7 @@ type ConditionOf = (record: DatabaseRecord, peerId: string) => ReplicaCondition
 /** The operation `databases`. From now on, this node also reports on its databases to other nodes. */
 export const answerDatabases = (components: UsageComponents): Answers<'databases'>['databases'] => {
   const gather = defineDatabaseReports(components)
-  const { stuckReplicas = () => 0 } = components
+  const { stuckReplicas } = components
   return async (request, { principal }) => {
     const { cursor, limit = DEFAULT_LIMIT, ...filters } = request
     const { app, filter, sort = 'name', offset = 0 } = filters
@@ -52,9 +52,9 @@ export const answerDatabases = (components: UsageComponents): Answers<'databases
       filter === undefined || FILTERS[filter](databaseHealth(record, (peerId) => conditionOf(record, peerId)))
     const passes = (record: DatabaseRecord): boolean =>
       hasHealth(record) || (filter === 'unhealthy' && stuckReplicas(record.name) > 0)
-    const source = narrowed(components, selection.dependsOnOthers ? undefined : components.candidates?.(hasHealth))
+    const source = narrowed(components, selection.dependsOnOthers ? undefined : components.candidates(hasHealth))
     const isWhole = !view.isPartial && filter === undefined && Object.keys(selectionOf(filters)).length === 0
-    const total = isWhole && sort === 'name' ? components.count?.(view.app) : undefined
+    const total = isWhole && sort === 'name' ? components.count(view.app) : undefined
     // The total of a filtered list and the other orders need every match, not only those of the page.
     const range = total === undefined ? {} : { limit: offset + limit, ...(cursor !== undefined && { cursor }) }
     const records = await new Selection(view, { ...filters, ...range }, reachable).find(source, passes)

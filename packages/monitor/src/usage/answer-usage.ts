@@ -7,7 +7,7 @@ import { quantileMs, roundMs } from './histogram.js'
 import { QueryPlans, scansTable } from './query-plans.js'
 import { mayHaveQuotedValues, withoutQuotedValues } from './quoted-names.js'
 import { type NodeCounts, sumTotals, sumUsage } from './sum-usage.js'
-import { addStatement, byOwnTime, emptyStatement, ownMsOf, type StatementTally } from './tallies.js'
+import { addStatement, byOwnTime, emptyStatement, type StatementTally } from './tallies.js'
 
 /** Statements in one answer. */
 const TOP_STATEMENTS = 25
@@ -50,7 +50,7 @@ export const answerUsage = (components: UsageComponents): Answers<'usage'>['usag
     const schema = { clusterId, definitions: sumTotals(nodes).definitions }
     const tallies = nodes.flatMap(({ statements }) => statements)
     const names =
-      schemaNames && hasPlans && tallies.some(({ fingerprint }) => mayHaveQuotedValues(fingerprint))
+      hasPlans && tallies.some(({ fingerprint }) => mayHaveQuotedValues(fingerprint))
         ? await plans.of(schema, NAMES, () => schemaNames(principal, database))
         : null
     const describe = async (tally: StatementTally): Promise<StatementUsage> => {
@@ -60,7 +60,7 @@ export const answerUsage = (components: UsageComponents): Answers<'usage'>['usag
           ? null
           : await plans.of(schema, fingerprint, () => components.explain(principal, database, sample))
       const p99_ms = quantileMs(durations, 0.99) ?? 0
-      const times = { own_ms: roundMs(ownMsOf(tally)), total_ms: roundMs(totalMs), p99_ms }
+      const times = { own_ms: roundMs(tally.ownMs), total_ms: roundMs(totalMs), p99_ms }
       return { fingerprint, count, errors, rows, ...times, full_scan: plan && scansTable(plan), plan }
     }
     return {
@@ -80,8 +80,8 @@ const isAvailable = (record: DatabaseRecord, reachable: ReadonlySet<string>): bo
   'unavailable'
 
 const FIGURES: Readonly<Record<StatementSort, (tally: StatementTally) => number>> = {
-  own: ownMsOf,
-  mean: (tally) => ownMsOf(tally) / tally.count,
+  own: ({ ownMs }) => ownMs,
+  mean: (tally) => tally.ownMs / tally.count,
   total: ({ totalMs }) => totalMs,
   p99: ({ durations }) => quantileMs(durations, 0.99) ?? 0,
   count: ({ count }) => count,

@@ -21,22 +21,22 @@ export interface UsageComponents extends DatabaseSource {
   readonly reports: Pick<Reports, 'define'>
   readonly ledger: UsageLedger
   readonly own: HostedActivity
-  /** How many replicas of a database are stuck in a write, on all nodes. @default none */
-  readonly stuckReplicas?: (name: string) => number
+  /** How many replicas of a database are stuck in a write, on all nodes. */
+  readonly stuckReplicas: (name: string) => number
   /** @internal At least the databases whose health passes a test, and those with a stuck write. Undefined if they are many. */
-  readonly candidates?: (passes: (sample: DatabaseRecord) => boolean) => readonly string[] | undefined
+  readonly candidates: (passes: (sample: DatabaseRecord) => boolean) => readonly string[] | undefined
   /** The record of a database that exists. */
   database(name: string): DatabaseRecord | undefined
-  /** How many databases an app has, or all apps together. Undefined: the caller has to count them. */
-  count?(app: string | undefined): number | undefined
+  /** How many databases an app has, or all apps together. */
+  count(app: string | undefined): number
   /** Peer ids of the nodes that are up, with this one. */
   reachable(): ReadonlySet<string>
   /** Resolves when the ledger has the counts of all processes of this node. */
   flush(): Promise<void>
   /** The steps of SQLite's plan for a statement, by a peek. @param database the app's own name */
   explain(principal: Principal, database: string, sql: string): Promise<readonly string[]>
-  /** @internal The names of the tables and columns of a database, by a peek. Without them, fingerprints show fewer names. */
-  readonly schemaNames?: ((principal: Principal, database: string) => Promise<readonly string[]>) | undefined
+  /** @internal The names of the tables and columns of a database, by a peek. */
+  readonly schemaNames: (principal: Principal, database: string) => Promise<readonly string[]>
   /** The time, in milliseconds since 1970. */
   nowMs(): number
 }

@@ -34,8 +34,8 @@ export interface StatementTally {
   rows: number
   /** With the waits. */
   totalMs: number
-  /** In SQLite alone. Reports of earlier releases lack it. */
-  ownMs?: number
+  /** In SQLite alone. */
+  ownMs: number
   readonly durations: Histogram
 }
 
@@ -94,7 +94,7 @@ export const addStatement = (sum: StatementTally, other: StatementTally): void =
   sum.count += other.count
   sum.errors += other.errors
   sum.rows += other.rows
-  sum.ownMs = ownMsOf(sum) + ownMsOf(other)
+  sum.ownMs += other.ownMs
   sum.totalMs += other.totalMs
   addHistogram(sum.durations, other.durations)
 }
@@ -109,9 +109,5 @@ export const addRequests = (sum: RequestTally, other: RequestTally): void => {
   addHistogram(sum.durations, other.durations)
 }
 
-/** The own time of a fingerprint. For an earlier release, its total time stands in. */
-export const ownMsOf = ({ ownMs, totalMs }: StatementTally): number => ownMs ?? totalMs
-
 /** Sorts statements: the most own time first. */
-export const byOwnTime = (a: StatementTally, b: StatementTally): number =>
-  ownMsOf(b) - ownMsOf(a) || b.totalMs - a.totalMs
+export const byOwnTime = (a: StatementTally, b: StatementTally): number => b.ownMs - a.ownMs || b.totalMs - a.totalMs

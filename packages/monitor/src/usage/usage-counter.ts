@@ -4,7 +4,7 @@ import { CUT, fingerprintOf, READ_MAX_CHARS } from './fingerprint.js'
 import { observe } from './histogram.js'
 import { withoutQuotedValues } from './quoted-names.js'
 import { SlowLog } from './slow-log.js'
-import { type CountedDatabase, emptyRequests, ownMsOf, type RequestTally, type UsageDelivery } from './tallies.js'
+import { type CountedDatabase, emptyRequests, type RequestTally, type UsageDelivery } from './tallies.js'
 import { tallyOf, UsageTable } from './usage-table.js'
 
 /** Counts wait in a process for at most this time. */
@@ -114,7 +114,7 @@ export class UsageCounter {
       tally.count += 1
       tally.errors += errors
       tally.rows += Math.max(rowsReturned, rowsChanged)
-      tally.ownMs = ownMsOf(tally) + ownMs
+      tally.ownMs += ownMs
       tally.totalMs += ownMs + waitMs
       observe(tally.durations, ownMs + waitMs)
     }

@@ -86,7 +86,7 @@ test('the loss of a node leaves as many replicas without a node as the best assi
       return bound.length - room.reduce((sum, free, at) => sum + (inSet(at) ? free : 0), 0)
     })
     const left = Math.max(...shortages)
-    const { fits, summary } = nodeLoss(nodes, placements)
+    const { fits, summary } = nodeLoss(nodes, placements, 4)
     expect(fits).toBe(left === 0)
     if (left > 0) expect(summary).toContain(left === all.length ? 'replace its' : `replace ${left} of its`)
   })

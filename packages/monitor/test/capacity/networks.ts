@@ -6,7 +6,11 @@ export const GB = 1_000 * MB
 /** An empty node on a large machine of its own. */
 export const reportOf = (name: string, changes: Partial<CapacityReport> = {}): CapacityReport => ({
   name,
+  host: name,
   draining: false,
+  diskLow: false,
+  awakePeak: 0,
+  maxAwake: 100_000,
   replicas: 0,
   awake: 0,
   places: 100,
@@ -29,7 +33,7 @@ export const factsOf = (
   reports: new Map(nodes.map((changes, at) => [nameOf(at), reportOf(nameOf(at), changes)])),
   silent: [],
   databases: [],
-  settings: { replicationFactor, sleeps: true, databasesPerApp: 10_000 },
+  settings: { replicationFactor, sleeps: true, replacementsAtOnce: 4, databasesPerApp: 10_000 },
   nowMs: Date.UTC(2027, 0, 1),
   ...more,
 })

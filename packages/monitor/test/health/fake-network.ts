@@ -58,7 +58,7 @@ export class FakeNetwork {
   readonly history = new Map<string, { readonly lagMs: number; readonly gapAgeMs?: number }>()
   readonly backupStores = new Map<string, { ids: string[]; isWrong: boolean }>()
   readonly backupLateMs = new Map<string, number>()
-  readonly vitals = new Map<string, Pick<Vitals, 'doubtedMembers' | 'setBacks' | 'unresolvedName'>>()
+  readonly vitals = new Map<string, Partial<Pick<Vitals, 'doubtedMembers' | 'setBacks' | 'unresolvedName'>>>()
   readonly restoreTests = new Map<string, RestoreTestsStatus>()
   readonly wakes = new Map<string, { waiting: number; waitMs: number }>()
   readonly clockSkewMs = new Map<string, number>()
@@ -152,6 +152,7 @@ export class FakeNetwork {
       replicationFactor: 3,
       measure: async () => ({
         acceptsAnyAudience: this.anyAudience.has(peerId),
+        setBacks: 0,
         ...this.vitals.get(peerId),
         restoreTests: this.restoreTests.get(peerId),
         wakes: this.wakes.get(peerId) ?? { waiting: 0, waitMs: 0 },

@@ -48,11 +48,13 @@ const gaugesOf = (
   nodeGauges({
     census,
     backups: undefined,
+    replicationFactor: 3,
     version: '0.2.0',
     rqliteVersion: '8.26.7',
     coordinator: {
       admitted,
       level: 2,
+      places: undefined,
       nodes: () => [...zones].map((zone, at) => nodeRecord('abcd'.charAt(at), { zone })),
       roster: {
         networkId: '0'.repeat(32),

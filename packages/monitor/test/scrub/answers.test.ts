@@ -51,7 +51,10 @@ const boot = (peerId: string): void => {
   const config = { node: { dataDir }, database: { scrubIntervalMs: 604_800_000 } }
   mkdirSync(dataDir, { recursive: true })
   for (const record of records.values()) census.observe(record)
-  const part = watchScrub({ config, coordinator, network, reports, logTap, logger: SILENT }, census)
+  const part = watchScrub(
+    { config, coordinator, network, reports, logTap, clock: { skewMs: 0, nowMs: () => Date.now() }, logger: SILENT },
+    census,
+  )
   const tell = (record: DatabaseRecord): void => {
     coordinator.put(record)
     census.observe(record)

@@ -27,7 +27,7 @@ const startNode = (peerId: string) => {
   const logger = { warn: () => undefined }
   const counter = new UsageCounter({ slowQueryMs: 0 }, { logger, deliver: (delivery) => ledger.add(delivery) })
   const reports: Reports = new Reports({
-    coordinator: { roster: { members: PEERS.map((id) => ({ peerId: id })) } as never, requireLevel: () => undefined },
+    coordinator: { roster: { members: PEERS.map((id) => ({ peerId: id })) } as never },
     network: {
       peerId,
       connectedPeers: () => [...up],
@@ -47,6 +47,8 @@ const startNode = (peerId: string) => {
       [...records.keys()].sort().flatMap((name) => (name.startsWith(prefix) && records.get(name)) || []),
     count: (app) => [...records.keys()].filter((name) => app === undefined || name.startsWith(`${app}_`)).length,
     reachable: () => up,
+    stuckReplicas: () => 0,
+    candidates: () => undefined,
     flush: async () => counter.flush(),
     explain: async () => ['SCAN t'],
     schemaNames: async () => ['t', 'Name'],
@@ -128,22 +130,22 @@ test('usage sums the requests of all nodes, and has each wake once', async () =>
   expect(await usageOfOne()).toMatchObject({ reads: 1, statements: [{ full_scan: null }] })
 })
 
-test('statements are ranked by their own time; for an earlier release, the total time stands in', async () => {
+test('statements are ranked by their own time', async () => {
   const account = { app: 'app', database: 'one', clusterId: 'app_one', subject: 's' }
-  const tally = (table: string, times: { totalMs: number; ownMs?: number }) => {
-    const { ownMs: _, ...empty } = emptyStatement(table)
-    const databases = [{ ...account, totals: emptyTotals(), statements: [{ ...empty, count: 1, ...times }] }]
+  const tally = (table: string, times: { totalMs: number; ownMs: number }) => {
+    const databases = [
+      { ...account, totals: emptyTotals(), statements: [{ ...emptyStatement(table), count: 1, ...times }] },
+    ]
     at('b').ledger.add({ databases, apps: [], codes: [] })
   }
   tally('lookup', { totalMs: 900, ownMs: 1 })
   tally('scan', { totalMs: 60, ownMs: 50 })
-  tally('old', { totalMs: 20 })
   const ranked = async (sort?: 'total') => {
     const { statements } = await at('a').usage({ op: 'usage', database: 'one', ...(sort && { sort }) }, { principal })
     return statements.map(({ fingerprint, own_ms }) => `${fingerprint} ${own_ms}`)
   }
-  expect(await ranked()).toEqual(['scan 50', 'old 20', 'lookup 1'])
-  expect(await ranked('total')).toEqual(['lookup 1', 'scan 50', 'old 20'])
+  expect(await ranked()).toEqual(['scan 50', 'lookup 1'])
+  expect(await ranked('total')).toEqual(['lookup 1', 'scan 50'])
 })
 
 test('the statements of a request keep their own times, and share its waits', async () => {

@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { Authenticator } from '@dbcluster/auth'
+import { type Authenticator, createAuthenticator } from '@dbcluster/auth'
 import type { CallerRequest } from '@dbcluster/coordinator'
 import { type Copies, createCopies } from '@dbcluster/copies'
 import { copiesProgram } from '@dbcluster/copies/test-program'
@@ -188,7 +188,9 @@ export const createWorld = (init: WorldInit = {}): World => {
     return record?.established === true && !record.deleted ? record : undefined
   }
   const authenticator: Authenticator = {
-    configuredApp: () => undefined,
+    ...createAuthenticator({}),
+    validForMs: () => 0,
+    expiryMs: () => 0,
     authenticate: async (credential) => {
       if (credential === CREDENTIAL) return principal
       throw new DbClusterError('UNAUTHENTICATED', 'the API key is not known here')
