@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { dirname, join } from 'node:path'
 import type { ContentHash, ImportSettings } from '@dbcluster/protocol'
 import type { Engine } from '@dbcluster/sql'
-import type { CopyFormat, LoadedCopy, LoadProgress, Rehearsal, RehearsalInit } from './jobs.js'
+import type { CopyFormat, LoadedCopy, LoadProgress } from './jobs.js'
 import { runJob } from './process/run-job.js'
 import { SpareProcess } from './process/spare-process.js'
 
@@ -74,8 +74,6 @@ export interface Copies {
       readonly settings?: ImportSettings
       /** The table of a CSV file, unless the settings name it. @default 'data' */
       readonly defaultTable?: string
-      /** @deprecated It has no effect. */
-      readonly level?: number | undefined
       /** What all rqliteds of the network can do. @default what every supported rqlited can */
       readonly engine?: Engine | undefined
       /** The file was compressed as backups are. @default false */
@@ -105,12 +103,6 @@ export interface Copies {
       readonly isReplica?: boolean
     },
   ): Promise<ContentHash>
-  /**
-   * Runs the statements of one request on a copy that is of no use afterwards.
-   * @throws DbClusterError `DISK_FULL`; the signal's reason
-   * @deprecated Use `views` of a `FileReader`, which need no copy.
-   */
-  rehearse(about: RehearsalInit, options: Cancellable): Promise<Rehearsal>
 }
 
 export const createCopies = ({ program, version }: CopiesInit): Copies => ({
@@ -123,7 +115,6 @@ export const createCopies = ({ program, version }: CopiesInit): Copies => ({
     runJob({ type: 'writeOut', copy, format, table, spreadsheet }, { program, to, signal }),
   loadCopy: ({ to, settings = {}, defaultTable = 'data', ...about }, { signal, onProgress }) =>
     runJob({ type: 'loadCopy', ...about, settings, defaultTable }, { program, to, signal, onProgress }),
-  rehearse: (about, { signal }) => runJob({ type: 'rehearse', ...about }, { program, to: about.copy, signal }),
   hashContent: createHasher({ program, version }),
   countCopy: createCounter(program),
   checkCopy: (file, { signal }) => runJob({ type: 'checkCopy', file }, { program, to: file, signal }),

@@ -26,26 +26,6 @@ export interface LoadedCopy extends ImportReport {
   readonly hiddenBytes?: number
 }
 
-/** The input of a rehearsal, which tries statements on a copy of a database. */
-export interface RehearsalInit {
-  readonly copy: string
-  readonly statements: readonly string[]
-  /** Whether foreign keys are enforced. @default false */
-  readonly foreignKeys?: boolean
-  /** Whether to continue with the next statement after a statement fails. @default false */
-  readonly goesOn?: boolean
-  /** Limits on the results of all statements together. @default no limits */
-  readonly limits?: { readonly rowsMax: number; readonly bytesMax: number }
-}
-
-/** The outcome of trying statements on a copy of a database. */
-export interface Rehearsal {
-  /** The first statement that failed, with SQLite's error message. Absent if no statement failed. */
-  readonly failed?: { readonly at: number; readonly message: string }
-  /** Set if the rehearsal stopped because the results exceeded the limits. */
-  readonly isTooLarge?: true
-}
-
 /** The input of each kind of job. */
 export interface Jobs {
   readonly copyDatabase: { readonly from: string; readonly betweenRequests?: boolean; readonly asImage?: boolean }
@@ -67,7 +47,6 @@ export interface Jobs {
   readonly checkCopy: { readonly file: string }
   readonly countCopy: { readonly file: string; readonly withHidden?: boolean | undefined }
   readonly hashContent: { readonly file: string; readonly isReplica?: boolean }
-  readonly rehearse: RehearsalInit
 }
 
 /** The value that each kind of job returns. A job may also create a file. */
@@ -80,14 +59,13 @@ export interface JobResults {
   readonly checkCopy: undefined
   readonly countCopy: LoadedCopy
   readonly hashContent: ContentHash
-  readonly rehearse: Rehearsal
 }
 
 export type JobType = keyof Jobs
 
 /** Whether jobs of this type create a file. Jobs of the other types only read, or change their copy in place. */
 export const makesFile = (type: JobType): boolean =>
-  !['amendCopy', 'checkCopy', 'countCopy', 'hashContent', 'rehearse'].includes(type)
+  !['amendCopy', 'checkCopy', 'countCopy', 'hashContent'].includes(type)
 
 export type Job = { [Type in JobType]: { readonly type: Type } & Jobs[Type] }[JobType]
 

@@ -29,13 +29,6 @@ test.each<readonly [string, () => Promise<unknown>]>([
       return workshop.copies.loadCopy({ from: workshop.path('in'), to: workshop.path('out') }, workshop)
     },
   ],
-  [
-    'a rehearsal',
-    () => {
-      const copy = workshop.database('copy', 'CREATE TABLE t (n)')
-      return workshop.copies.rehearse({ copy, statements: [`INSERT INTO t ${ONE_LARGE_VALUE}`] }, workshop)
-    },
-  ],
 ])('a small input cannot take the memory of the node in %s', async (_, work) => {
   await expect(work()).rejects.toMatchObject({ code: 'RESULT_TOO_LARGE', message: expect.stringContaining('memory') })
 })

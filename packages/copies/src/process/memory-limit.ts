@@ -27,6 +27,5 @@ export const memoryExceeded = (limitBytes: number): DbClusterError =>
 const inputBytes = async (job: Job): Promise<number | undefined> => {
   if (job.type === 'loadCopy') return (await stat(job.from)).size
   if (job.type === 'writeOut' && job.format === 'csv') return (await stat(job.copy)).size
-  if (job.type !== 'rehearse') return undefined
-  return job.statements.reduce((bytes, sql) => bytes + sql.length, (await stat(job.copy)).size)
+  return undefined
 }

@@ -9,7 +9,6 @@ import type { Job, JobContext, JobMethods, JobParentMethods, JobResults, JobType
 import { checkCopy } from '../load/check-copy.js'
 import { countCopy } from '../load/count-rows.js'
 import { loadCopy } from '../load/load-copy.js'
-import { rehearse } from '../load/rehearse.js'
 import { hashContent } from '../write/hash-content.js'
 import { writeOut } from '../write/write-out.js'
 
@@ -55,7 +54,5 @@ const perform = (job: Job, context: JobContext): JobResults[JobType] => {
       return countCopy(job)
     case 'hashContent':
       return hashContent(job)
-    case 'rehearse':
-      return rehearse(job)
   }
 }
