@@ -6,7 +6,7 @@ export { confirmPosition, dataVersionHere } from './backups/confirm-position.js'
 export { copySmallFile } from './backups/copy-small-file.js'
 export { type CopiedState, type CopyComponents, type CopyOptions, copyWhole } from './backups/copy-whole.js'
 export { listBackups, listBackupsOf } from './backups/list-backups.js'
-export { checkedOwnPastOf, firstGenerationOf, notOwnPast, ownPastOf, type PastCopy } from './backups/own-past.js'
+export { checkedOwnPastOf, firstGenerationOf, notOwnPast, type PastCopy } from './backups/own-past.js'
 export { type RestorableComponents, restorableOnceRemoved } from './backups/restorable.js'
 export type { AdminComponents, AdmissionLimits, StoreComponents } from './components.js'
 export { compareSchemas, DEFINITIONS, type Definition } from './databases/compare-schemas.js'
@@ -22,7 +22,7 @@ export { checkHasExisted, existing, notFound, notKnownYet } from './find-databas
 export { type DescribeOptions, describeEntry } from './history/describe-entry.js'
 export { listHistory } from './history/list-history.js'
 export { type RebuildComponents, type Rebuilt, rebuild } from './history/rebuild.js'
-export { dataVersionOf, recoverVersion, withVersions } from './history/replayed-versions.js'
+export { dataVersionOf } from './history/replayed-versions.js'
 export { shipEnded, shipHistory, shipLastWrites, shipQuarantined } from './history/ship-history.js'
 export { checkKeyQuota, type KeyComponents } from './keys/create-key.js'
 export { createToken } from './keys/create-token.js'
@@ -32,7 +32,6 @@ export {
   createDatabaseKey,
   type KeyListComponents,
   type KeyNaming,
-  type KeyOperation,
   keysNaming,
   manageKeys,
 } from './keys/keys.js'
@@ -47,6 +46,6 @@ export { SharedSlots, type SlotLimits } from './shared-slots.js'
 export { isDrained, judge, quarantineLeft } from './status/drained-node.js'
 export { locate } from './status/locate.js'
 export { callMonitor, whoami } from './status/monitor.js'
-export { answerNetworkStatus, networkStatus } from './status/network-status.js'
+export { answerNetworkStatus } from './status/network-status.js'
 export { answerQuarantine, copiedElsewhere, type OtherCopiesComponents } from './status/other-copies.js'
 export { databaseStatus, inventory, sleepOrWake } from './status/status.js'

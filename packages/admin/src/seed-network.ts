@@ -5,7 +5,6 @@ const NETWORK_CHARS = 12
 
 /**
  * Overwrites the first digits of a seed file's id with those of `network`. A restored database thereby records which network made its backup.
- * A separate metadata field is not possible, because nodes with an older release refuse unknown fields.
  */
 export const withNetwork = (seed: string, network: string | undefined): string =>
   network === undefined ? seed : network.slice(0, NETWORK_CHARS) + seed.slice(NETWORK_CHARS)

@@ -5,15 +5,9 @@ import { type KeyInfo, LEVEL, LIMITS, type Principal, type TokenInfo } from '@db
 import { recordOf } from '@dbcluster/query/test-world'
 import type { RequestContext } from '@dbcluster/replica'
 import { expect, test } from '@jest/globals'
-import {
-  type AdminComponents,
-  checkedOwnPastOf,
-  createToken,
-  type KeyOperation,
-  keysNaming,
-  manageKeys,
-  ownPastOf,
-} from '../src/index.js'
+import { ownPastOf } from '../src/backups/own-past.js'
+import { type AdminComponents, checkedOwnPastOf, createToken, keysNaming, manageKeys } from '../src/index.js'
+import type { KeyOperation } from '../src/keys/keys.js'
 
 const ADMIN: Principal = { app: 'shop', scope: 'admin', subject: 'test' }
 const SECRET = randomBytes(32)

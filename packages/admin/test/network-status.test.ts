@@ -1,7 +1,7 @@
 import type { NodeRecord, RosterMember } from '@dbcluster/protocol'
 import { createWorld, HERE } from '@dbcluster/query/test-world'
 import { describe, expect, test } from '@jest/globals'
-import { networkStatus } from '../src/index.js'
+import { networkStatus } from '../src/status/network-status.js'
 
 const member = (peerId: string): RosterMember => ({ peerId, incarnation: 'a'.repeat(16) })
 const record = (peerId: string, name: string): NodeRecord => ({

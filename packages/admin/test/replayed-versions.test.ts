@@ -7,7 +7,8 @@ import { notedDatabase } from '@dbcluster/query/test-notes'
 import { startReplica, type TestReplica } from '@dbcluster/query/test-rqlited'
 import { READ_VERSION } from '@dbcluster/replica'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { recoverVersion, withVersions } from '../src/index.js'
+import { withVersions } from '../src/history/replayed-versions.js'
+import { upgradeImage } from '../src/upgrader.js'
 
 const database = 'users'
 const INSERT = { sql: 'INSERT INTO t VALUES (1)' }
@@ -32,7 +33,7 @@ const version = async (): Promise<unknown> =>
 const recovered = async (records: readonly HistoryRecord[], stored = 0) => {
   const file = join(folder, 'image')
   writeFileSync(file, Buffer.alloc(100).fill(stored, 71, 72))
-  const notes = await recoverVersion(file, Readable.from(records))
+  const notes = await upgradeImage(file, { asleep_since_run: 1 }, () => Readable.from(records))
   return { version: readFileSync(file).readInt32BE(68), notes: notes.length }
 }
 

@@ -1,7 +1,7 @@
 export { Backups } from './backups.js'
 export type { BackupsComponents } from './backups-components.js'
 export { BackupCatalog } from './catalog/backup-catalog.js'
-export type { AboutCopy, BackupRecord } from './catalog/backup-record.js'
+export type { BackupRecord } from './catalog/backup-record.js'
 export type { Backup } from './catalog/listing.js'
 export { hasHadTable } from './catalog/sqlite-header.js'
 export { DecryptionError, decrypt, peek } from './encryption/age.js'

@@ -2,9 +2,10 @@ import { mkdir, readdir, readFile, rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { type Holder, KeyedMutex, replaceDurably, syncPath } from '@dbcluster/base'
 import { type AuditEntry, type JobInfo, type Logger, toDbClusterError } from '@dbcluster/protocol'
+import { isObsoleteJobFile } from './upgrader.js'
 import type { Intent } from './work.js'
 
-/** The stored state of a job. New fields are safe to add, because older releases ignore unknown fields. */
+/** The stored state of a job. New fields are safe to add, because a reader ignores unknown fields. */
 export interface JobRecord {
   readonly info: JobInfo
   /** The job's entry for the audit log. The runner adds the outcome when the job ends. */
@@ -42,8 +43,7 @@ export class JobStore {
       const record = await readRecord(file)
       const isValid = record !== undefined && file === this.#fileOf(record)
       if (isValid) records.push(record)
-      // Release 0.4.0 stored sign-ups too.
-      if (!isValid || !hasFiles(record)) await this.#change(file, () => rm(file))
+      if (!isValid || isObsoleteJobFile(record.info)) await this.#change(file, () => rm(file))
     }
     return records.sort((a, b) => Date.parse(a.info.started_at) - Date.parse(b.info.started_at))
   }

@@ -8,7 +8,10 @@ import { silentLogger } from '@dbcluster/query/test-logger'
 import { createWorld, HERE, recordOf } from '@dbcluster/query/test-world'
 import { Remains, type Remnant } from '@dbcluster/rqlite'
 import { expect, test } from '@jest/globals'
-import { Eraser, findCopies, goesWith, isErased, nextAncestors } from '../src/index.js'
+import { findCopies } from '../src/erasure/find-copies.js'
+import { isErased } from '../src/erasure/is-erased.js'
+import { goesWith, nextAncestors } from '../src/erasure/owners.js'
+import { Eraser } from '../src/index.js'
 
 const [name, next] = ['app_acme', 'app_acme.next']
 const withDecree = (of: string, decree: Partial<Decree>): DatabaseRecord => {

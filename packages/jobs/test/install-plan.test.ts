@@ -2,7 +2,7 @@ import { MetadataTable } from '@dbcluster/metadata'
 import { type DatabaseRecord, type SettingValues, toDbClusterError } from '@dbcluster/protocol'
 import { recordOf } from '@dbcluster/query/test-world'
 import { describe, expect, test } from '@jest/globals'
-import { type InstallRequest, planInstall, type Situation } from '../src/index.js'
+import { type InstallRequest, planInstall, type Situation } from '../src/install/plan.js'
 
 const NOW_MS = 1_000
 const LATER = NOW_MS + 1

@@ -18,7 +18,9 @@ import {
 } from '@dbcluster/protocol'
 import { createWorld, HERE, recordOf, type World, type WorldInit } from '@dbcluster/query/test-world'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals'
-import { JobRunner, KINDS, seedOf } from '../src/index.js'
+import { JobRunner } from '../src/index.js'
+import { seedOf } from '../src/install/outcome.js'
+import { KINDS } from '../src/kinds.js'
 
 const STOPPED: StopRecord = { clusterId: 'c'.repeat(32), run: 3, lastIndex: 7, lastTerm: 2, voters: [] }
 /** The purge of a living database writes to it, which needs a replica that runs. */

@@ -6,7 +6,6 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
 import {
   createLogger,
-  currentProcess,
   isRunning,
   LOCK_FILE,
   lockDataDirectory,
@@ -15,6 +14,7 @@ import {
   processStartTime,
   systemClock,
 } from '../src/index.js'
+import { currentProcess } from '../src/process/process-identity.js'
 
 let home = ''
 const children: ChildProcess[] = []

@@ -3,7 +3,8 @@ import type { Stretch } from '@dbcluster/backup'
 import { DbClusterError, type SettingValues } from '@dbcluster/protocol'
 import { backupsOf } from '../backups/backups.js'
 import type { AdminComponents } from '../components.js'
-import { recoverVersion, withVersions } from './replayed-versions.js'
+import { upgradeImage } from '../upgrader.js'
+import { withVersions } from './replayed-versions.js'
 
 /** What a node needs to replay a history. */
 export type RebuildComponents = Pick<AdminComponents, 'backups' | 'copies' | 'logs' | 'sqliteVersion'>
@@ -50,8 +51,7 @@ export const rebuild = async (
   if (chain.afterIndex === 0) await truncate(to)
   const writes = chain.segments.reduce((sum, segment) => sum + segment.writes, 0)
   const read = () => backups.historyReader.replay({ chain, end }, signal)
-  const mayLackVersion = chain.afterIndex > 0 && record.asleep_since_run !== undefined
-  const notes = mayLackVersion ? await recoverVersion(to, read().entries) : []
+  const notes = chain.afterIndex > 0 ? await upgradeImage(to, record, () => read().entries) : []
   const { entries: records, reached, notes: ofReplay } = read()
   const entries = withVersions(records)
   await node.logs.replay({ file: to, foreignKeys, entries, signal, onProgress: (done) => onProgress(done / writes) })

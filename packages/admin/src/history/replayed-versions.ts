@@ -14,7 +14,7 @@ const BEGINS = ';BEGIN IMMEDIATE;'
 const CHECKS = /^SELECT CASE \(SELECT application_id FROM pragma_application_id\) WHEN (-?\d+) /
 
 /** How a history entry changes the data version. */
-interface VersionChange {
+export interface VersionChange {
   /** Whether the entry is a transaction, which sets the data version only if it commits. */
   readonly isTransaction: boolean
   readonly to: number
@@ -41,60 +41,8 @@ export async function* withVersions(records: AsyncIterable<HistoryRecord>): Asyn
   }
 }
 
-/**
- * Repairs a backup image whose data version is 0. Release 0.3.0 made such images of sleeping databases.
- * A replay would fail at the history's first version check, so the repair writes the expected version into the image.
- * @param records the history after the image
- * @returns warnings for the user
- */
-export const recoverVersion = async (
-  image: string,
-  records: AsyncIterable<HistoryRecord>,
-): Promise<readonly string[]> => {
-  const file = await open(image, 'r+')
-  try {
-    const { buffer } = await file.read(Buffer.alloc(4), 0, 4, DATABASE_HEADER.applicationIdAt)
-    const found = buffer.readInt32BE() === 0 ? await firstCheck(records) : undefined
-    if (found === undefined || found.version === 0) return []
-    buffer.writeInt32BE(found.version)
-    await file.write(buffer, 0, 4, DATABASE_HEADER.applicationIdAt)
-    const { outcome, index } = found.record
-    return outcome
-      ? []
-      : [`the outcome of the transaction at index ${index} is not stored: the replay assumes that it had no conflict`]
-  } finally {
-    await file.close()
-  }
-}
-
-interface Check {
-  readonly version: number
-  readonly record: HistoryRecord
-}
-
-/**
- * Finds a backup image's data version in the history after the image. Some commits check that the database has a certain version.
- * If no earlier record wrote that version, the version must come from the image.
- */
-const firstCheck = async (records: AsyncIterable<HistoryRecord>): Promise<Check | undefined> => {
-  const later = new Set<number>()
-  let found: Check | undefined
-  for await (const record of records) {
-    const change = changeOf(record)
-    if (change === undefined || record.outcome?.isRolledBack === true) continue
-    const isSure = !change.isTransaction || record.outcome !== undefined
-    const version = change.from()
-    // A commit that surely succeeded is better evidence than one whose outcome is unknown.
-    if (version !== undefined && !later.has(version) && (isSure || found === undefined)) found = { version, record }
-    // A write that surely succeeded has overwritten the image's version, so later records cannot reveal it.
-    if (isSure) break
-    later.add(change.to)
-  }
-  return found
-}
-
 /** Returns how a history entry changes the data version. Examines only statements that the node added, so that a caller cannot forge a version. */
-const changeOf = ({ command }: HistoryRecord): VersionChange | undefined => {
+export const changeOf = ({ command }: HistoryRecord): VersionChange | undefined => {
   const { isTransaction = false, statements: [last] = [] } = decodeCommand(command, { onlyLast: true }) ?? {}
   const sqlAt = (at: number): string => decodeCommand(command)?.statements[at]?.sql ?? ''
   const version = numberIn(last?.sql ?? '', SETS)

@@ -1,14 +1,12 @@
-import { COPY_OF, settingValuesOf, sourcesOf } from '@dbcluster/metadata'
 import { originalOf } from '@dbcluster/metadata/internal'
-import { type DatabaseRecord, type Decree, LIMITS } from '@dbcluster/protocol'
+import { type DatabaseRecord, LIMITS } from '@dbcluster/protocol'
 import { isOfLife } from '@dbcluster/protocol/internal'
+import { type Ancestor, decreedAncestors } from '../upgrader.js'
 
 /*
  * An erasure covers all that a name has ever held. So a copy goes with a database only if all of that has come from this database.
  * Labels cannot show it: they outlast a replacement, and the names in them are used again. A copy stays if its records leave a doubt.
  */
-
-type Ancestor = NonNullable<Decree['ancestors']>[number]
 
 /** Finds the record of a database of the same app, also of a deleted one. */
 type RecordOf = (database: string) => DatabaseRecord | undefined
@@ -29,23 +27,7 @@ export const goesWith = (recordOf: RecordOf, copy: DatabaseRecord, database: str
 const ancestorsOf = (record: DatabaseRecord | undefined): readonly Ancestor[] => {
   const original = record && originalOf(record)
   if (record === undefined || original === undefined) return []
-  return record.decree.ancestors ?? ancestorsByName(record, original)
-}
-
-/** Earlier releases stored at most names. The first generation stands in for the unknown one, so a name that was used again owns nothing. */
-const ancestorsByName = (record: DatabaseRecord, original: string): readonly Ancestor[] => {
-  const { generation, branchPoint, byFiles, owners } = record.decree
-  // Only the first database of a name is certain to have had no other source.
-  const isFirst = generation === 1
-  // From level 5 on, a copy without a list has come from another network, where the name of its original may have had another owner.
-  const isPlain = isFirst && !byFiles && sourcesOf(record).every((source) => source === original)
-  const names = owners ?? (isPlain ? [original] : [])
-  const source = settingValuesOf(record)?.[COPY_OF]?.toString() ?? original
-  const named = (database: string): Ancestor => ({
-    database,
-    generation: (isFirst && database === source && branchPoint?.generation) || 1,
-  })
-  return [...names.map(named), ...(names.includes(source) ? [] : [{ ...named(source), partly: true as const }])]
+  return decreedAncestors(record, original)
 }
 
 const isStillCopy = ({ generation }: Ancestor, record: DatabaseRecord | undefined): boolean => {

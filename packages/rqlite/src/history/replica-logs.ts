@@ -62,7 +62,7 @@ export interface ReplicaLogs {
    */
   read(name: string, range: LogRange): Promise<ReplicaLogRead | undefined>
   /** While this stays the same, a read of an awake replica finds nothing new. Undefined unless the replica is idle. @internal */
-  idleStamp?(name: string): string | undefined
+  idleStamp(name: string): string | undefined
   /**
    * Keeps the entries after an index in the log: through snapshots, the cut for a newcomer, and sleep. The log keeps at most 1 GiB for
    * that, and at most the free space of the disk. Call it on followers too, because each may become the leader.

@@ -211,7 +211,7 @@ export class Cluster {
     }
   }
 
-  #timeOf({ id, skewMs }: Member): Partial<BackupsComponents> {
+  #timeOf({ id, skewMs }: Member): Pick<BackupsComponents, 'nowMs'> {
     return this.#erratic === undefined ? { nowMs: () => this.nowMs + skewMs } : this.#clocks.componentsOf(id)
   }
 
