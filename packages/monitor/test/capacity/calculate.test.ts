@@ -174,7 +174,7 @@ describe('the loss of the largest node', () => {
   const three = times(3, { replicas: 10 })
   test.each([
     [three, 'abc', false, 'the databases keep working. A further node is needed to replace its 10 replicas.'],
-    [[...three, {}], 'abc', true, 'the other nodes can take its 10 replicas.'],
+    [[...three, {}], 'abc', true, 'the other nodes can take its 10 replicas, up to 4 at a time.'],
     [[...three, { places: 6 }], 'abc', false, 'More room or a further node is needed to replace 4 of its 10 replicas.'],
     [[...three, { draining: true }], 'abc', false, 'More room or a further node is needed to replace its 10'],
     [three, 'ab', false, '10 databases will have no majority and stop.'],

@@ -197,9 +197,9 @@ export class FakeNetwork {
       get level() {
         return level()
       },
-      databases: (prefix: string) =>
+      databases: (prefix: string, { after = '' } = {}) =>
         [...this.records.values()].filter(
-          ({ name, established, deleted }) => name.startsWith(prefix) && established && !deleted,
+          ({ name, established, deleted }) => name > after && name.startsWith(prefix) && established && !deleted,
         ),
       nodes: () => [...this.infos.values()],
       trusts: (other: string) => this.members.includes(other),

@@ -43,8 +43,10 @@ const startNode = (peerId: string) => {
       dataBytes: async (name) => SIZES[name] ?? 0,
       diskBytes: async () => 100,
     },
-    databases: (prefix) =>
-      [...records.keys()].sort().flatMap((name) => (name.startsWith(prefix) && records.get(name)) || []),
+    databases: (prefix, { after = '' } = {}) =>
+      [...records.keys()]
+        .sort()
+        .flatMap((name) => (name > after && name.startsWith(prefix) && records.get(name)) || []),
     count: (app) => [...records.keys()].filter((name) => app === undefined || name.startsWith(`${app}_`)).length,
     reachable: () => up,
     stuckReplicas: () => 0,

@@ -242,7 +242,8 @@ export const createWorld = (init: WorldInit = {}): World => {
       ask: answer as QueryComponents['coordinator']['ask'],
       database: usable,
       record: (name) => records.get(name),
-      databases: (prefix) => [...records.values()].filter(({ name }) => name.startsWith(prefix)),
+      databases: (prefix, { after = '' } = {}) =>
+        [...records.values()].filter(({ name }) => name > after && name.startsWith(prefix)),
       ownReplica: () => ({ awakeBecause: undefined, leaderless: false }),
       nodes: () => [],
       roster: undefined,

@@ -1,7 +1,7 @@
 import type { BackupInfo, CopyPosition } from '@dbcluster/protocol'
 import type { BackupsComponents } from '../../../src/backups-components.js'
 import type { Subject } from '../../../src/schedule/backup-plan.js'
-import { aboutOf, DATABASE, DAY_MS, HOUR_MS, writeContent } from '../backup-node.js'
+import { aboutOf, DATABASE, DAY_MS, HOUR_MS, trustedClock, writeContent } from '../backup-node.js'
 import { FAR_MS, ModelClocks } from './clocks.js'
 
 /** The clocks of most nodes are wrong by up to this much. */
@@ -161,8 +161,7 @@ export class Cluster {
   pass(durationMs: number): void {
     this.nowMs += durationMs
     for (const member of this.members) {
-      const { clock, nowMs } = this.#timeOf(member)
-      const reachedMs = clock?.reachedMs() ?? nowMs()
+      const reachedMs = this.#timeOf(member).clock.reachedMs()
       member.quarantine = member.quarantine.filter((one) => reachedMs - one.removedAtMs < QUARANTINE_MS)
     }
   }
@@ -211,8 +210,9 @@ export class Cluster {
     }
   }
 
-  #timeOf({ id, skewMs }: Member): Pick<BackupsComponents, 'nowMs'> {
-    return this.#erratic === undefined ? { nowMs: () => this.nowMs + skewMs } : this.#clocks.componentsOf(id)
+  #timeOf({ id, skewMs }: Member): Pick<BackupsComponents, 'clock' | 'nowMs'> {
+    const nowMs = (): number => this.nowMs + skewMs
+    return this.#erratic === undefined ? { nowMs, clock: trustedClock(nowMs) } : this.#clocks.componentsOf(id)
   }
 
   #subjectsOf({ id, replica, quarantine }: Member): readonly Subject[] {
