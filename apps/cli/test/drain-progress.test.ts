@@ -81,14 +81,13 @@ describe('the progress of a drain', () => {
 })
 
 describe('the end of a drain', () => {
-  const end = (more: Partial<NodeStatus>, { level = 5, waitedMs = 0 } = {}) =>
-    quarantineOf({ nodes: [leaving([], more)], level }, 'A', waitedMs)
+  const end = (more: Partial<NodeStatus>, { waitedMs = 0 } = {}) =>
+    quarantineOf({ nodes: [leaving([], more)], level: 6 }, 'A', waitedMs)
 
   test('calls a node empty only when it has reported an empty quarantine', () => {
     expect(end({ quarantine: { waiting: 0, kept: [] } })).toBe('It is empty.')
     expect([end({}), end({ quarantine: { waiting: 1, kept: [] } })]).toEqual([undefined, undefined])
     expect(end({ quarantine: { waiting: 0, kept: ['x_1'] } })).toContain('the only copy of rows of x_1')
-    expect(end({}, { level: 4 })).toContain('their rows stay')
   })
 
   test('fails when the quarantine stays for 15 minutes', () => {

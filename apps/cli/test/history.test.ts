@@ -1,4 +1,4 @@
-import { DbClusterError, type HistoryEntry, type HistoryRequest, parsePosition } from '@dbcluster/protocol'
+import { type HistoryEntry, type HistoryRequest, parsePosition } from '@dbcluster/protocol'
 import { afterEach, expect, jest, test } from '@jest/globals'
 import { checkBackups } from '../src/commands/backup/check.js'
 import { readWords } from '../src/commands/db/history.js'
@@ -39,13 +39,7 @@ const historyOf = (log: readonly HistoryEntry[]) => {
   return { requests, fetchPage }
 }
 
-const answering = (answer: object) =>
-  ({
-    ask: async ({ op }: { op: string }) => {
-      if (op === 'previewRestore' && 'backups' in answer) throw new DbClusterError('UPGRADE_REQUIRED', 'too old')
-      return answer
-    },
-  }) as unknown as BackupLine
+const answering = (answer: object) => ({ ask: async () => answer }) as unknown as BackupLine
 const positionsOf = ({ entries }: { entries: readonly HistoryEntry[] }) => entries.map(({ position }) => position)
 
 test('a search goes on through empty pages, and stops at its limit', async () => {

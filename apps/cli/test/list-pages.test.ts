@@ -1,4 +1,4 @@
-import { DbClusterError, type ListRequest } from '@dbcluster/protocol'
+import type { ListRequest } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
 import type { AskNetwork } from '../src/connection/key-connection.js'
 import { fetchPages } from '../src/connection/list-pages.js'
@@ -13,19 +13,9 @@ const namesFrom = async (answer: (request: ListRequest) => object, request: List
 const twoPages = ({ cursor }: ListRequest) =>
   cursor === undefined ? { databases: ['a'], next_cursor: 'app_a' } : { databases: ['b'], next_cursor: null }
 
-const olderNode = ({ limit }: ListRequest) => {
-  if (limit !== undefined) throw new DbClusterError('UPGRADE_REQUIRED', 'it is too old')
-  return { databases: ['a', 'b'] }
-}
-
 test('the command follows the cursors, unless it has a limit', async () => {
   expect(await namesFrom(twoPages)).toEqual(['a', 'b'])
   expect(await namesFrom(twoPages, { limit: 1 })).toEqual(['a'])
-})
-
-test('an older node sends the whole list, but never in place of a filtered one', async () => {
-  expect(await namesFrom(olderNode)).toEqual(['a', 'b'])
-  await expect(namesFrom(olderNode, { prefix: 'a' })).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' })
 })
 
 test('labels are pairs, with one value for each key', () => {

@@ -87,8 +87,6 @@ test('a restore waits for a slot that another job holds', async () => {
   expect(await run({ names: ['app_a'], errors: ['CONCURRENCY_LIMITED'] })).toMatchObject({ isComplete: true })
 })
 
-test('the databases stay asleep, unless the node is too old for that', async () => {
+test('the databases stay asleep', async () => {
   expect((await run({ names: ['app_a'] })).begun).toMatchObject([{ wake: false }])
-  const old = await run({ names: ['app_a'], errors: ['UPGRADE_REQUIRED', 'UPGRADE_REQUIRED'] })
-  expect(old).toMatchObject({ isComplete: true, begun: [{ wake: undefined }] })
 })

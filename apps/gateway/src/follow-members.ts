@@ -42,7 +42,7 @@ export const followMembers = async ({ network, file, logger }: FollowComponents)
     network
       .request(peerId, MEMBERS_PROTOCOL, new Uint8Array(), { signal: stopping.signal, timeoutMs: REQUEST_TIMEOUT_MS })
       .then((response) => [checker.check(decodeMessage(response))])
-      // The node is down, has no roster yet, or runs an earlier release.
+      // The node is down, or has no roster yet.
       .catch(() => [])
   const poll = async (): Promise<void> => {
     const list = newest((await Promise.all(network.connectedPeers().map(ask))).flat(), known)

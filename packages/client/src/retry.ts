@@ -89,7 +89,7 @@ export class Attempts {
   }
 }
 
-/** Only a commit applies an open transaction. A lost connection, or a server before 0.5.0, reports an unknown outcome for other requests too. */
+/** Only a commit applies an open transaction. A lost connection reports an unknown outcome for other requests too. */
 const withoutDoubt = (error: unknown): unknown =>
   isDbClusterError(error) && error.code === 'OUTCOME_UNKNOWN' && !hasFate(error)
     ? new DbClusterError('TIMEOUT', 'a request of the transaction got no answer', {

@@ -6,7 +6,7 @@ export interface ClientScrub {
   /**
    * Begins a scrub at full speed, or returns the same one if it is running. {@link status} shows its progress under `requested`.
    * @param options.name the full name of one database, such as `myapp_users`. Default: all databases
-   * @throws DbClusterError `FORBIDDEN`, `DATABASE_NOT_FOUND`, `UPGRADE_REQUIRED`
+   * @throws DbClusterError `FORBIDDEN`, `DATABASE_NOT_FOUND`
    */
   start(options?: { readonly name?: string } & CallOptions): Promise<RequestedScrub>
   /** The age of the oldest scrub, the requested scrubs, the damage that is left, and the repairs. */

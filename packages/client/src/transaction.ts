@@ -80,7 +80,7 @@ export class Transaction {
   /**
    * Whether its changes were kept. Call it after {@link commit} has failed with `OUTCOME_UNKNOWN` or `CANCELLED`: it asks the nodes.
    * If the commit has not arrived, it rolls the transaction back, so `false` is final.
-   * @throws DbClusterError `OUTCOME_UNKNOWN` if no node knows it; `UPGRADE_REQUIRED` from a node before 0.5.0
+   * @throws DbClusterError `OUTCOME_UNKNOWN` if no node knows it
    */
   async wasCommitted(options: CallOptions = {}): Promise<boolean> {
     checkOptions('wasCommitted', options, CALL_OPTIONS)

@@ -59,16 +59,6 @@ describe('lists', () => {
       '/v1/database/list?label=plan%3Dpro&limit=1&cursor=app_a',
     ])
   })
-
-  test('a gateway that knows no filters needs an upgrade', async () => {
-    const error = {
-      code: 'INVALID_REQUEST',
-      message: 'unknown query parameter "prefix"',
-      hint: 'this endpoint takes none',
-    }
-    const { url } = await serve(answer(400, { error }))
-    await expect(clientOf(url).databases.list({ prefix: 'a' })).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' })
-  })
 })
 
 describe('the HTTP transport', () => {
@@ -219,33 +209,23 @@ describe('one call is one job', () => {
   const done = { ...running, phase: 'done' }
   const refusal = (code: string, more = {}) => answer(409, { error: { code, message: code, ...more } })
   const listing = (jobs: readonly object[], unreachable: readonly string[] = []) => answer(200, { jobs, unreachable })
-  const tooOld = refusal('INVALID_REQUEST', { message: 'unknown field "job"' })
   const [begun, ended, gone] = [answer(200, running), answer(200, { ended: true }), refusal('TRANSFER_NOT_FOUND')]
   const failed = { state: 'failed', status: running, error: { code: 'DISK_FULL', message: 'full' } }
 
-  // The last column has a 1 for each request that begins the job with its id, and a 0 for each without.
-  test.each<[string, readonly Handler[], string, string]>([
-    ['a lost response', [cut, answer(200, done)], 'done', '11'],
-    ['a lost failure', [cut, refusal('NO_LEADER', { details: { job: running.job } })], 'NO_LEADER', '11'],
-    ['a lost refusal', [cut, refusal('CONFLICT'), listing([])], 'CONFLICT', '11'],
-    ['a lost response of a silent node', [cut, refusal('CONFLICT'), listing([], ['node'])], 'OUTCOME_UNKNOWN', '11'],
-    ['an older server', [tooOld, answer(200, done)], 'done', '10'],
-    ['a lost response of an older server', [tooOld, cut], 'OUTCOME_UNKNOWN', '10'],
-    [
-      'a refused poll at an older server',
-      [tooOld, answer(200, { ...running, job: undefined }), refusal('UNAUTHENTICATED')],
-      'OUTCOME_UNKNOWN',
-      '10',
-    ],
-    ['a retry that reaches an older server', [cut, tooOld], 'OUTCOME_UNKNOWN', '11'],
+  // The last column counts the requests that begin the job.
+  test.each<[string, readonly Handler[], string, number]>([
+    ['a lost response', [cut, answer(200, done)], 'done', 2],
+    ['a lost failure', [cut, refusal('NO_LEADER', { details: { job: running.job } })], 'NO_LEADER', 2],
+    ['a lost refusal', [cut, refusal('CONFLICT'), listing([])], 'CONFLICT', 2],
+    ['a lost response of a silent node', [cut, refusal('CONFLICT'), listing([], ['node'])], 'OUTCOME_UNKNOWN', 2],
     [
       'a failed poll of a job that is done',
       [begun, gone, ended, listing([{ state: 'done', status: done }])],
       'done',
-      '1',
+      1,
     ],
-    ['a failed poll of a job that has failed', [begun, gone, ended, listing([failed])], 'DISK_FULL', '1'],
-    ['a failed poll of a job whose node is gone', [begun, gone, ended, listing([], ['node'])], 'OUTCOME_UNKNOWN', '1'],
+    ['a failed poll of a job that has failed', [begun, gone, ended, listing([failed])], 'DISK_FULL', 1],
+    ['a failed poll of a job whose node is gone', [begun, gone, ended, listing([], ['node'])], 'OUTCOME_UNKNOWN', 1],
   ])('with %s', async (...[, handlers, outcome, requests]) => {
     const { url } = await serve(...handlers)
     const ids: unknown[] = []
@@ -262,7 +242,7 @@ describe('one call is one job', () => {
         ({ code }) => code,
       ),
     ).toBe(outcome)
-    expect(ids).toEqual([...requests].map((hasId) => (hasId === '1' ? String(ids[0]) : undefined)))
+    expect(ids).toEqual(Array(requests).fill(String(ids[0])))
   })
 
   test('a change of settings whose retry is refused has an unknown outcome', async () => {
@@ -297,7 +277,6 @@ describe('an open transaction', () => {
     [[outcome('open'), ended, outcome('rolled_back')], false, ['outcome', 'interact', 'outcome']],
     [[outcome('open'), page(404), outcome('committed')], true, ['outcome', 'interact', 'outcome']],
     [[outcome('unknown')], 'OUTCOME_UNKNOWN', ['outcome']],
-    [[answer(404, { error: { code: 'ROUTE_NOT_FOUND', message: 'no' } })], 'UPGRADE_REQUIRED', ['outcome']],
   ])('a commit is sent once, and wasCommitted() asks for its outcome: %#', async (handlers, expected, asked) => {
     const { transaction, paths } = await begin(cut, ...handlers)
     await expect(transaction.commit()).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN' })

@@ -235,7 +235,7 @@ test.each<[Method, unknown]>([
   ['keys.create', { database: undefined, databases: ['a'], name: undefined }],
   ['keys.list', { database: undefined }],
   ['db.query', { timeout: undefined, other: undefined }],
-  ['databases.query', { consistency: 'strong', args: [], concurrency: 2, timeoutMs: 5 }],
+  ['databases.query', { consistency: 'strong', args: [], timeoutMs: 5 }],
   ['databases.import', { format: 'csv', replace: true, bytes: 0, requestId: 'r' }],
   ['backups.restore', { at: new Date(0), as: 'b', replace: true, network: 'n', requestId: 'r' }],
   ['db.export', { format: 'csv', table: 't', requestId: 'r' }],

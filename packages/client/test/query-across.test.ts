@@ -25,21 +25,6 @@ test.each([['gone'], [['gone']]])('a query over many reports the name %j that no
 })
 
 test.each([
-  ['ROUTE_NOT_FOUND', 404],
-  ['UPGRADE_REQUIRED', 409],
-])('after %s, a query over many reads each database, and the feed asks for an upgrade', async (code, status) => {
-  const { databases } = clientOf((path) => {
-    if (path === '/v1/database/list') return Response.json({ databases: ['a', 'b', 'c'] })
-    return path === '/v1/database/query' ? Response.json({ columns: ['n'], rows: [[1]] }) : refusal(code, status)
-  })
-  expect(await all(databases.query({}, 'SELECT 1 AS n', { after: 'a' }))).toMatchObject([
-    { database: 'b', rows: [{ n: 1 }] },
-    { database: 'c', rows: [{ n: 1 }] },
-  ])
-  await expect(all(databases.changes({}))).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' })
-})
-
-test.each([
   [{}, { since: ['a'] }],
   [{}, { since: { a: 'p' } }],
   [{}, { follow: 'true' }],

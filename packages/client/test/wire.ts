@@ -135,6 +135,16 @@ export const describeWire = (
         replicas_missing: 0,
         awake_because: null,
         rqlite_version: '8',
+        settings: {
+          labels: {},
+          hibernation_timeout: null,
+          max_size: null,
+          read_only: false,
+          protected: false,
+          expires_at: null,
+          integer_arguments: false,
+        },
+        size_limit_bytes: null,
       }
       const nodes = [
         {
@@ -179,7 +189,12 @@ export const describeWire = (
         [{ op: 'schema', database: 'users' }, () => db.schema(), { tables }, { tables }],
         [{ op: 'status', database: 'users' }, () => db.status(), status, toCamelCase(status)],
         [{ op: 'list' }, () => harness.client.databases.list(), { databases: ['a', 'b'] }, ['a', 'b']],
-        [{ op: 'networkStatus' }, () => harness.client.network.status(), { nodes }, toCamelCase({ nodes })],
+        [
+          { op: 'networkStatus' },
+          () => harness.client.network.status(),
+          { nodes, level: 7 },
+          toCamelCase({ nodes, level: 7 }),
+        ],
         [
           { op: 'batch', database: 'users', statements: [{ sql: 'a' }, { sql: 'b', args: [1] }] },
           () => db.batch(['a', ['b', [1]]]),

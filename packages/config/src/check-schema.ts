@@ -2,12 +2,12 @@ import { parseBytes, parseDuration } from '@dbcluster/protocol'
 import type { TObject, TSchema } from '@sinclair/typebox'
 import type { ErrorObject } from 'ajv'
 import { Ajv2020 } from 'ajv/dist/2020.js'
-import { DEPRECATED_KEYS, deprecatedMessage } from './deprecated.js'
 import type { FaultCode } from './faults.js'
 import { formatPath, isMapping, type KeyPath, parsePointer, valueAt } from './key-path.js'
 import { describeExpected, describeFound, suggestValue } from './schema/describe.js'
 import { TEXT_FORMATS } from './schema/formats.js'
 import { leafKeys, propertyNames, schemaAt } from './schema/walk.js'
+import { SINGLE_CLUSTER_KEYS, singleClusterMessage } from './single-cluster-keys.js'
 import { nearest } from './suggest.js'
 
 /** A fault whose position isn't looked up yet. */
@@ -120,8 +120,8 @@ const mismatch = (value: unknown, schema: TSchema): string => {
 const unknownKey = (root: TObject, parent: KeyPath, name: string): Finding => {
   const path = [...parent, name]
   const key = formatPath(path)
-  if (Object.hasOwn(DEPRECATED_KEYS, key) && schemaAt(root, ['database']) !== undefined)
-    return { code: 'DEPRECATED_KEY', path, part: 'key', message: deprecatedMessage(key) }
+  if (Object.hasOwn(SINGLE_CLUSTER_KEYS, key) && schemaAt(root, ['database']) !== undefined)
+    return { code: 'DEPRECATED_KEY', path, part: 'key', message: singleClusterMessage(key) }
   const siblings = propertyNames(schemaAt(root, parent))
   const elsewhere = leafKeys(root).find((leaf) => leaf.slice(leaf.indexOf('.') + 1) === name)
   const near = elsewhere ?? nearest(name, siblings)

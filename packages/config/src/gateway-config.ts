@@ -21,8 +21,6 @@ export interface GatewayConfig {
     readonly publicKeys?: readonly Uint8Array[]
     /** Absent: the gateway forgets the members when it stops. */
     readonly membersFile?: string
-    /** @deprecated Use `bodyMaxBytes`. */
-    readonly maxBodyBytes: number
   }
   readonly log: LogConfig
 }
@@ -49,7 +47,6 @@ export const loadGatewayConfig = (sources: ConfigSources): Loaded<GatewayConfig>
       ...(gateway.network_key !== undefined && { networkKey: toKey(gateway.network_key) }),
       ...(publicKeys.length > 0 && { publicKeys }),
       ...(membersFile !== undefined && { membersFile: resolve(sources.directory, membersFile) }),
-      maxBodyBytes: http.bodyMaxBytes,
       ...http,
     },
     log,

@@ -25,8 +25,8 @@ export const findExternalAddresses = (): readonly string[] =>
     .map(({ address }) => address)
 
 /**
- * Makes a listener on `0.0.0.0` take IPv6 too, if this machine has it. Configurations of earlier releases must not get
- * that, because their firewalls may know IPv4 only.
+ * Makes a listener on `0.0.0.0` take IPv6 too, if this machine has it. Only configurations with founders or a public key get
+ * that, because the firewalls of others may know IPv4 only.
  */
 export const withIpv6 = (at: HostPort): HostPort => (at.host === '0.0.0.0' && hasIpv6() ? { ...at, host: '::' } : at)
 

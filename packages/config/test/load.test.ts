@@ -1,18 +1,17 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { formatDuration, parseDuration } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
 import { Ajv2020 } from 'ajv/dist/2020.js'
 import fc from 'fast-check'
 import { parse } from 'yaml'
 import {
   configReference,
-  formatDuration,
   gatewayJsonSchema,
   loadGatewayConfig,
   loadNodeConfig,
   nodeJsonSchema,
-  parseDuration,
   parseSets,
 } from '../src/index.js'
 
@@ -262,7 +261,7 @@ describe('what is made of the values', () => {
     const body = (text: string) =>
       loadGatewayConfig({ sets: [`gateway.max_body=${text}`], directory }).config.gateway.bodyMaxBytes
     expect([body('2048'), body('1.5MiB'), body('100KB')]).toEqual([2048, 1_572_864, 100_000])
-    expect(loadGatewayConfig({ sets: ['gateway.max_body=2048'], directory }).config.gateway.maxBodyBytes).toBe(2048)
+    expect(loadGatewayConfig({ sets: ['gateway.max_body=2048'], directory }).config.gateway.bodyMaxBytes).toBe(2048)
   })
 
   test('an empty section counts as left out', () => {

@@ -28,8 +28,8 @@ export interface CallComponents {
   readonly config: GatewayConfig
 }
 
-/** The client on whose behalf the gateway calls the nodes. */
-export interface Caller extends Pick<HttpRequest, 'requestId' | 'onDisconnect'> {
+/** The HTTP request on whose behalf the gateway calls the nodes. */
+export interface CallContext extends Pick<HttpRequest, 'requestId' | 'onDisconnect'> {
   readonly credential: string
   /** @default the time limit of the operation */
   readonly timeoutMs?: number
@@ -51,7 +51,7 @@ export const timeLimitOf = (op: OperationName, config: GatewayConfig): number =>
 export const callNodes = <O extends OperationName>(
   components: CallComponents,
   operation: OperationOf<O> & { readonly op: O },
-  caller: Caller,
+  caller: CallContext,
 ): Promise<TransportAnswer<O>> => {
   if (operation.op !== 'interact') return callOnce<O>(components, operation, caller)
   const { credential, requestId, onDisconnect, timeoutMs = timeLimitOf(operation.op, components.config) } = caller
@@ -65,7 +65,7 @@ export const callNodes = <O extends OperationName>(
 const callOnce = <O extends OperationName>(
   { transport, config }: CallComponents,
   operation: OperationOf<O> & { readonly op: O },
-  caller: Caller,
+  caller: CallContext,
 ): Promise<TransportAnswer<O>> => {
   const { credential, requestId, onDisconnect, raw, timeoutMs = timeLimitOf(operation.op, config) } = caller
   const isRaw = transport.takesRaw === true && raw !== undefined && raw.body.length <= RAW_MAX_CHARS

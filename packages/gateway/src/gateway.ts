@@ -2,10 +2,8 @@ import type { RequestListener } from 'node:http'
 import type { Transport } from '@dbcluster/client'
 import type { Logger } from '@dbcluster/protocol'
 import type { Hono } from 'hono'
-import type { RouterRoute } from 'hono/types'
 import type { Registry } from 'prom-client'
 import { type GatewayInit, resolveConfig } from './config.js'
-import { listOpenApiPaths } from './deprecated.js'
 import { ENDPOINTS } from './endpoints/all.js'
 import { FILE_ENDPOINTS, serveFile } from './endpoints/files.js'
 import { serveEndpoint } from './endpoints/serve-endpoint.js'
@@ -20,7 +18,6 @@ import { createLibsqlRoutes } from './libsql/routes.js'
 import { LibsqlSockets } from './libsql/sockets.js'
 import { createMetrics } from './metrics.js'
 import { RATE_CHECK_INTERVAL_MS } from './request/body.js'
-import type { Route } from './request/route.js'
 import { SharedInterval } from './request/shared-interval.js'
 import { createSite } from './site/site.js'
 
@@ -39,7 +36,6 @@ export interface GatewayComponents {
 
 /** A gateway: a Hono app with all routes. Pass it to `serveGateway`, or mount it in another Hono app. */
 export interface GatewayApp extends Hono<GatewayEnv> {
-  routes: (Pick<Route, 'method' | 'path'> & RouterRoute)[]
   /** Serves the app to the HTTP server of Node.js. The hot routes take a shortcut past Hono. */
   readonly listener: RequestListener
   /** Serves libSQL clients over WebSockets. */
@@ -67,7 +63,6 @@ export const createGateway =
     ]
     const respond = createResponder({ metrics, logger, peerId })
     const app = createApp(routes, { config, respond, logger })
-    listOpenApiPaths(app, routes)
     const listener = withShortcut(createListener(app, { isUnmounted: true }), routes, respond)
     return Object.assign(app, { listener, sockets: new LibsqlSockets(components) })
   }

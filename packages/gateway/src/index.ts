@@ -1,5 +1,4 @@
 export type { GatewayInit } from './config.js'
-export { createProcessRegistry } from './deprecated.js'
 export { createGateway, type GatewayApp, type GatewayComponents } from './gateway.js'
 export type { GatewayEnv } from './http/hono-exchange.js'
 export { addProcessMetrics } from './metrics.js'

@@ -21,7 +21,7 @@ export const readJsonText = async (
   if (!checkDensity(text, protocol)) return { text, isDense: false }
   const caller = { credential: admission.credential, requestId: request.requestId, onDisconnect: request.onDisconnect }
   await callNodes(components, { op: 'whoami' }, caller).catch((error: unknown) => {
-    // Old nodes do not know this operation. The request itself will meet any other fault.
+    // The request itself will meet any other fault.
     if (toDbClusterError(error).code === 'UNAUTHENTICATED') throw error
   })
   await pause()

@@ -3,14 +3,7 @@ import { connect } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { afterEach, expect, test } from '@jest/globals'
 import { Hono } from 'hono'
-import {
-  createGateway,
-  createProcessRegistry,
-  type GatewayEnv,
-  type GatewayInit,
-  type GatewayServer,
-  serveGateway,
-} from '../src/index.js'
+import { createGateway, type GatewayEnv, type GatewayInit, type GatewayServer, serveGateway } from '../src/index.js'
 import { createMemoryLogger, KEY, post, uncheckedUrls } from './support/make.js'
 import { type Answer, RecordingTransport } from './support/recording-transport.js'
 
@@ -139,12 +132,4 @@ test('what a program adds with use() and route() is served beside the API', asyn
   const own = await fetch(`${server.url}/own/hello`)
   expect([own.headers.get('x-own'), await own.text()]).toEqual(['yes', 'hello'])
   expect(await (await fetch(`${server.url}/v1/database/query`, post(QUERY))).json()).toMatchObject({ count: 1 })
-})
-
-test('routes still names paths as the description of the API does', () => {
-  expect(make().app.routes).toContainEqual(expect.objectContaining({ method: 'DELETE', path: '/v1/keys/{id}' }))
-})
-
-test('createProcessRegistry has the figures of the process', async () => {
-  expect(await createProcessRegistry().metrics()).toContain('process_cpu_seconds_total')
 })

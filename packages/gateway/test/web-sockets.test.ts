@@ -82,15 +82,6 @@ test('the tokens of one database get a share of the sockets, and a new token tak
   }
 })
 
-test('nodes that cannot say whose a credential is still verify it', async () => {
-  const { answer } = transport
-  transport.answer = (operation, options) => {
-    if (operation.op === 'whoami') throw new DbClusterError('INVALID_REQUEST', 'a message was refused')
-    return answer(operation, options)
-  }
-  expect([await greet('shop'), await greet('wrong')]).toMatchObject([WELCOME, { error: { code: 'UNAUTHENTICATED' } }])
-})
-
 test('sockets count for the credential of their last hello, so one app cannot lock out another', async () => {
   const first = await connect()
   await first.send(hello('shop'))

@@ -22,17 +22,12 @@ export interface StreamState {
   readonly past?: readonly [string, number] | undefined
 }
 
-/** Servers of earlier releases ignore `ended`. With this name they fail the stream's statements too, instead of committing them. */
-const NO_SUCH_TRANSACTION = 'ended'
-
 /**
  * Writes the state of a stream as a text that its client sends back. So the next request may go to any node or gateway. A client could
  * write one itself: the texts are its own, and the name of a transaction is a secret that the nodes check.
  */
-export const writeBaton = (state: StreamState): string => {
-  const transaction = state.ended === undefined ? state.transaction : NO_SUCH_TRANSACTION
-  return Buffer.from(JSON.stringify({ stored: [], ...state, transaction })).toString('base64url')
-}
+export const writeBaton = (state: StreamState): string =>
+  Buffer.from(JSON.stringify({ stored: [], ...state })).toString('base64url')
 
 /** @throws DbClusterError `INVALID_REQUEST` for a text that is no baton */
 export const readBaton = (baton: string | null | undefined): StreamState => {

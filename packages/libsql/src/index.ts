@@ -1,13 +1,11 @@
-export { AnswerBudget, type Hold } from './answer-budget.js'
 export { readBaton } from './baton.js'
 export { writeError } from './errors.js'
-export {
-  type Executor,
-  hasFailed,
-  type Interacted,
-  type Interaction,
-  type Outcome,
-  type Statement,
+export type {
+  Executor,
+  Interacted,
+  Interaction,
+  Outcome,
+  Statement,
 } from './executor.js'
 export { answerCursor, answerPipeline, answerV1, readCursor, readPipeline, readV1 } from './pipeline.js'
 export { SocketSession, type SocketSessionComponents } from './socket-session.js'

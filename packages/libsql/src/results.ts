@@ -2,7 +2,7 @@ import type { SqlValue, WriteResult } from '@dbcluster/protocol'
 import { writeError } from './errors.js'
 import { hasFailed, insertedId, type Success } from './executor.js'
 import type { StepOutcome } from './progress.js'
-import { isRealColumn, writeValue } from './values.js'
+import { writeValue } from './values.js'
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -50,13 +50,12 @@ export const hasManyValues = (outcomes: readonly StepOutcome[]): boolean => {
 
 /** The rows of a result. */
 export const writeRows = (
-  { rows = [], types, reals }: Pick<WriteResult, 'rows' | 'types' | 'reals'>,
+  { rows = [], reals }: Pick<WriteResult, 'rows' | 'reals'>,
   isLate: boolean,
 ): readonly (LateRow | readonly Fields[])[] => {
-  const byType = reals === undefined ? types?.map(isRealColumn) : undefined
-  const marked = reals && new Set(reals)
+  const marked = new Set(reals)
   const width = rows[0]?.length ?? 0
-  const isReal: IsReal = (row, column) => marked?.has(row * width + column) ?? byType?.[column] === true
+  const isReal: IsReal = (row, column) => marked.has(row * width + column)
   return rows.map((row, at) => (isLate ? new LateRow(row, at, isReal) : writeRow(row, at, isReal)))
 }
 

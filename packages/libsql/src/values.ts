@@ -61,13 +61,6 @@ const readBlob = (base64: string): Uint8Array => {
   })
 }
 
-/** SQLite's rule for columns that store whole numbers as REAL too (https://sqlite.org/datatype3.html). */
-const REAL_COLUMN = /real|floa|doub/i
-
-/** Whether numbers in a column of this declared type are never integers. Nodes of earlier releases do not report `reals`. */
-export const isRealColumn = (type: string | null | undefined): boolean =>
-  typeof type === 'string' && REAL_COLUMN.test(type) && !/int|char|clob|text|blob/i.test(type)
-
 /** Writes a value for {@link writeMessage}. @param isReal a whole number is a REAL */
 export const writeValue = (value: SqlValue, isReal: boolean): WireValue | { type: 'float'; value: string } => {
   switch (typeof value) {

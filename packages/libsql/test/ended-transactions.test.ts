@@ -66,12 +66,6 @@ test('a BEGIN that could not get its lock fails the statements of the next reque
   expect(rows()).toEqual([])
 })
 
-test('the baton of an ended transaction names one, so that servers of earlier releases do not commit its statements', async () => {
-  failNext('interact', BUSY)
-  await send('BEGIN', 'INSERT INTO t VALUES (1)')
-  expect(JSON.parse(Buffer.from(baton ?? '', 'base64url').toString()).transaction).toEqual(expect.any(String))
-})
-
 test('a batch that fails before its BEGIN does not leave the next statements in autocommit', async () => {
   failNext('each', UNAVAILABLE)
   const steps = ['SELECT 1', 'BEGIN'].map((sql) => ({ stmt: { sql } }))

@@ -80,14 +80,12 @@ export { WATCH_PROTOCOL } from './operations/results/watch.js'
 export type { BehindResult, SchemaChange, SchemaDiff, SchemaGroup, TableSchema } from './operations/schemas.js'
 export type { StatementResult, WriteResult } from './operations/sql.js'
 export {
-  hasSelector,
   isKeyed,
   isRepeatable,
   mayChange,
   mayRepeat,
   needsLeader,
   OPERATIONS,
-  selects,
   timeLimitMs,
 } from './operations/traits.js'
 export { Cancellation, type CancelSignal } from './requests/cancellation.js'

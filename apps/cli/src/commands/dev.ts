@@ -7,7 +7,6 @@ import { createLogger, onShutdownSignals, writeFileAtomic } from '@dbcluster/run
 import type { Command } from 'commander'
 import type { Environment } from '../connection/choose-data-dir.js'
 import { serveDevDashboard } from '../dashboard/dev-dashboard.js'
-import { fromGatewaySet, gatewayPortOption } from '../deprecated.js'
 import { type ClusterFile, createDevCluster } from '../dev/cluster.js'
 import { DEMO_SETS, runDemo } from '../dev/demo.js'
 import { describeCluster, exampleScript } from '../dev/describe.js'
@@ -24,7 +23,6 @@ interface DevOptions {
   readonly nodes?: number
   readonly dir?: string
   readonly port?: number
-  readonly gatewayPort?: number
   readonly apiKey?: string
   readonly set: readonly string[]
   readonly demo?: true
@@ -69,7 +67,6 @@ export const addDevCommand = (program: Command, environment: Environment, nodePr
     .option('--demo', 'make 30 databases with data and a light load, so that you can watch them sleep and wake')
     .option('--json', 'print only one line of JSON with url and api_key, when the cluster is ready')
     .option('--stop-on-eof', 'stop when the standard input ends, as a pipe does when the parent process is gone')
-    .addOption(gatewayPortOption())
     .action((command: readonly string[], options: DevOptions) =>
       runDev({ ...options, command }, environment, nodeProgram),
     )
@@ -107,9 +104,9 @@ const runDev = async (options: DevOptions, environment: Environment, nodeProgram
     directory,
     nodes: options.nodes,
     defaultNodes: hasCommand ? 1 : undefined,
-    port: options.port ?? options.gatewayPort ?? (hasCommand ? 0 : undefined),
+    port: options.port ?? (hasCommand ? 0 : undefined),
     apiKey: options.apiKey,
-    sets: [...(options.demo ? DEMO_SETS : []), ...options.set.map(fromGatewaySet)],
+    sets: [...(options.demo ? DEMO_SETS : []), ...options.set],
     env: process.env,
     nodeProgram,
   })({ logger: createLogger({ level: 'warn' }), say, warn, onSpawned: keeper.add })

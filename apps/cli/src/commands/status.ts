@@ -44,9 +44,7 @@ export const describeStatus = (
 ): string =>
   [
     `${summary}.`,
-    ...(network.nodes.length > 0
-      ? [describeNodes(waiting === undefined && level !== undefined ? { ...network, level } : network)]
-      : []),
+    ...(network.nodes.length > 0 ? [describeNodes(waiting === undefined ? { ...network, level } : network)] : []),
     ...(restore_test === undefined ? [] : [describeRestoreTest(restore_test, nowMs)]),
     ...(scrub ? [summarizeScrub(scrub, nowMs)] : []),
     ...problems.map((problem) => describeProblem(problem, nowMs)),

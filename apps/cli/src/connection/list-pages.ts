@@ -1,5 +1,5 @@
 import type { OperationOf } from '@dbcluster/client'
-import { eachPage, isDbClusterError, type ListRequest, type OperationResults, selects } from '@dbcluster/protocol'
+import { eachPage, type ListRequest, type OperationResults } from '@dbcluster/protocol'
 import type { AskNetwork } from './key-connection.js'
 
 /** The number of databases per page. A page must be small enough that the nodes can read the file sizes of all its databases within 5 s. */
@@ -15,14 +15,7 @@ export const fetchPages = async <O extends List>(
   const { limit }: ListRequest = operation
   if (limit !== undefined) return [await ask<O>(operation)]
   const pages: OperationResults[O][] = []
-  try {
-    for await (const page of eachPage((position) => ask<O>({ ...operation, limit: PAGE_SIZE, ...position })))
-      pages.push(page)
-    return pages
-  } catch (error) {
-    // An older node supports neither pages nor filters. If no filter is needed, ask for the whole list at once.
-    const knowsNoPages = isDbClusterError(error) && ['UPGRADE_REQUIRED', 'NOT_ADMITTED'].includes(error.code)
-    if (!knowsNoPages || selects(operation)) throw error
-    return [await ask<O>(operation)]
-  }
+  for await (const page of eachPage((position) => ask<O>({ ...operation, limit: PAGE_SIZE, ...position })))
+    pages.push(page)
+  return pages
 }

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path'
 import type { Client } from '@dbcluster/client'
-import { checkDatabaseName, DbClusterError, isDbClusterError, isPattern, type ListFilters } from '@dbcluster/protocol'
+import { checkDatabaseName, DbClusterError, isPattern, type ListFilters } from '@dbcluster/protocol'
 import { chooseDataDir } from '../connection/choose-data-dir.js'
 import { withDatabase } from '../connection/database-connection.js'
 import { findDatabaseName } from '../connection/database-name.js'
@@ -175,14 +175,6 @@ const checkExclusions = async (
 /** Returns the names of all databases that match the filters. */
 export const namesOf = async (client: Client, filters: ListFilters): Promise<readonly string[]> => {
   const names: string[] = []
-  try {
-    for await (const name of client.databases.iterate(filters)) names.push(name)
-    return names
-  } catch (error) {
-    const { match: [pattern, ...more] = [], copies: _, ...others } = filters
-    const isTooOld = isDbClusterError(error) && error.code === 'UPGRADE_REQUIRED'
-    if (!isTooOld || pattern === undefined || more.length > 0) throw error
-    // Retry with the older filter `pattern`, because release 0.3.0 lacks `match`. Drop the filter `copies`, which that release also lacks.
-    return await namesOf(client, { ...others, pattern })
-  }
+  for await (const name of client.databases.iterate(filters)) names.push(name)
+  return names
 }

@@ -3,9 +3,6 @@ import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
 import { significantTokens } from '@dbcluster/sql'
 import type { Screen } from '../terminal/screen.js'
 
-/** Refusals that a key may cause: the network is not upgraded yet, or the database has no room for the key. Nothing was applied. */
-const KEY_REFUSALS: ReadonlySet<string> = new Set(['UPGRADE_REQUIRED', 'INVALID_REQUEST', 'DATABASE_FULL'])
-
 /** The response to a write, with one result for each statement. */
 interface Written {
   readonly results: readonly Pick<StatementOutcome, 'columns' | 'values' | 'rowsAffected'>[]
@@ -60,8 +57,9 @@ export class WriteKeys {
     if (this.#key === true) {
       // A keyed write is a transaction, in which OR FAIL would keep no rows.
       if (statements.some((sql) => /\bOR FAIL\b/.test(wordsOf(sql)))) return await write(false)
+      // The database may have no room for the key. Nothing was applied then.
       return await write(true).catch((error: unknown) =>
-        isDbClusterError(error) && KEY_REFUSALS.has(error.code) ? write(false) : Promise.reject(error),
+        isDbClusterError(error) && error.code === 'DATABASE_FULL' ? write(false) : Promise.reject(error),
       )
     }
     const key = `${this.#key}#${++this.#count}`

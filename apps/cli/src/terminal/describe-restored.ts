@@ -3,7 +3,7 @@ import { formatCount } from './units.js'
 
 /**
  * Describes the content of a restored or branched database, for example `at position 2.0.58, TIME (generation 2): 10 rows in 1 table`.
- * The position and the counts are omitted if the node does not report them. A node of release 0.1.0 reports neither.
+ * The position and the counts are omitted if the node does not report them.
  */
 export const describeRestored = ({ reached, backup, tables, rows }: TransferStatus): string => {
   const position = reached?.position

@@ -181,9 +181,3 @@ test('dbcluster dev without the program of the node says what to install', () =>
     stderr: expect.stringContaining('install the package dbcluster again'),
   })
 })
-
-test('--dir of the first release names the directory with the keys', () => {
-  expect(dbcluster('keys', 'make', '--dir', 'secrets').stdout).toContain(join(place, 'secrets', 'network.key'))
-  expect(dbcluster('keys', 'rotate', 'network', 'prepare', '--dir', 'secrets').status).toBe(0)
-  expect(dbcluster('keys', 'show', '--dir', 'secrets').stdout).toMatch(/secrets.network\.key.*\n.*accepted too/)
-})

@@ -18,7 +18,7 @@ export const DatabaseLink = ({ to, tab }: { readonly to: DatabaseRef; readonly t
   </a>
 )
 
-/** What operators call a node. One of an old release has only its peer id. */
+/** What operators call a node. An unknown one has only its peer id. */
 export const nodeName = (peerId: string, nodes: readonly NodeStatus[] = []): string =>
   nodes.find((node) => node.peerId === peerId)?.name || `…${peerId.slice(-6)}`
 

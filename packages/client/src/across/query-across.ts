@@ -2,16 +2,14 @@ import {
   checkDatabaseName,
   DbClusterError,
   fromErrorBody,
-  isDbClusterError,
   isPattern,
   type ListFilters,
   selectionOf,
 } from '@dbcluster/protocol/client'
-import { type Caller, callOptionsOf } from '../caller.js'
+import type { Caller } from '../caller.js'
 import { checkOptions, type OptionNames } from '../check-options.js'
-import { Database } from '../database.js'
 import { QUERY_OPTIONS, type QueryOptions } from '../database-options.js'
-import { createList, FILTER_OPTIONS } from '../lists.js'
+import { FILTER_OPTIONS } from '../lists.js'
 import type { SqlFragment } from '../sql.js'
 import type { SqlInputArgs } from '../sql-values.js'
 import { toStatement } from '../statements.js'
@@ -26,8 +24,6 @@ export interface AcrossOptions extends Omit<QueryOptions, 'peek'> {
   readonly types?: boolean
   /** Called after the results of each page of up to 1,000 databases. With `after`, `total` is not known and equals `done`. */
   readonly onProgress?: (progress: AcrossProgress) => void
-  /** Only for nodes before 0.6.0, which get a request for each database: how many at a time, from 1 to 64. @default 32 */
-  readonly concurrency?: number
 }
 
 /** The rows of one database, or why it has none. */
@@ -43,11 +39,8 @@ const ACROSS_OPTIONS: OptionNames<AcrossOptions> = {
   after: '',
   types: '',
   onProgress: '',
-  concurrency: '',
   ...FILTER_OPTIONS,
 }
-
-const CONCURRENCY_MAX = 64
 
 interface Across {
   readonly caller: Caller
@@ -59,29 +52,14 @@ interface Across {
 export async function* queryAcross<T>(given: Across, options: AcrossOptions = {}): AsyncGenerator<AcrossResult<T>> {
   checkOptions('databases.query', given.filters, FILTER_OPTIONS)
   checkOptions('databases.query', options, ACROSS_OPTIONS)
-  const { concurrency = 32 } = options
-  if (!Number.isInteger(concurrency) || concurrency < 1 || concurrency > CONCURRENCY_MAX) {
-    throw new DbClusterError('INVALID_REQUEST', `concurrency is ${concurrency}`, {
-      hint: `pass a whole number from 1 to ${CONCURRENCY_MAX}`,
-    })
-  }
   const across = { ...given, filters: filtersIn(options, given.filters) }
   // The cursor of a list is the name with its app.
   const { cursor } = { ...selectionOf(options), ...selectionOf(given.filters) } as { cursor?: string }
-  let after = options.after === undefined ? cursor?.slice(cursor.indexOf('_') + 1) : checkDatabaseName(options.after)
+  const after = options.after === undefined ? cursor?.slice(cursor.indexOf('_') + 1) : checkDatabaseName(options.after)
   const missing = new Set(namedIn(across.filters).filter((name) => name > (after ?? '')))
-  try {
-    for await (const result of queryPages<T>(across, { ...options, after })) {
-      missing.delete(result.database)
-      after = result.database
-      yield result
-    }
-  } catch (error) {
-    if (!isDbClusterError(error) || error.code !== 'UPGRADE_REQUIRED') throw error
-    for await (const result of queryEach<T>(across, { ...options, after, concurrency })) {
-      missing.delete(result.database)
-      yield result
-    }
+  for await (const result of queryPages<T>(across, { ...options, after })) {
+    missing.delete(result.database)
+    yield result
   }
   for (const database of missing) yield { database, error: notFound(database) }
 }
@@ -106,33 +84,6 @@ async function* queryPages<T>(
     after = page.result.continue_after
     onProgress?.(pages.progress)
   }
-}
-
-/** The way of a network below level 6: a peek for each database. */
-async function* queryEach<T>(
-  { caller, filters, statement }: Across,
-  { args, after = '', consistency, concurrency, ...options }: AcrossOptions & { readonly concurrency: number },
-): AsyncGenerator<AcrossResult<T>> {
-  const call = callOptionsOf(options)
-  const read = (database: string): Promise<AcrossResult<T>> =>
-    new Database(database, caller)
-      .query<T>(statement, args, { peek: true, ...call, ...(consistency && { consistency }) })
-      .then(
-        (result) => ({ database, ...result }),
-        (error: DbClusterError) => ({ database, error }),
-      )
-  const running: Promise<AcrossResult<T>>[] = []
-  let done = 0
-  const next = async (): Promise<AcrossResult<T>> => {
-    const result = await (running.shift() as Promise<AcrossResult<T>>)
-    if (result.error) ownError(result.error)
-    done += 1
-    options.onProgress?.({ done, total: done + running.length })
-    return result
-  }
-  for await (const database of createList<string>(caller, 'list').iterate({ ...call, ...filters }))
-    if (database > after && running.push(read(database)) >= concurrency) yield await next()
-  while (running.length > 0) yield await next()
 }
 
 /** The names in `match` that must be in the list, because no other filter can leave them out. */

@@ -43,8 +43,6 @@ const toHttp = (table: FieldTable, input: Json): Json => {
   for (const name of Object.keys(input)) {
     const value = input[name]
     if (name === 'op' || value === undefined) continue
-    // Earlier releases have ignored unknown fields beside SQL, and programs may rely on that.
-    if (!(name in table) && ('statement' in table || 'statements' in table)) continue
     const { http = name, form, fields } = table[name] ?? {}
     const convert = form && FORMS[form]
     if (form === 'statement') Object.assign(sent, plain(value as WireStatement))

@@ -1,4 +1,4 @@
-import { DbClusterError, hasSelector, type Operation, selects } from '@dbcluster/protocol/client'
+import { DbClusterError } from '@dbcluster/protocol/client'
 
 /** Codes of Node.js for a connection that was never made. Browsers do not give such a code. */
 const NOT_SENT: ReadonlySet<unknown> = new Set([
@@ -16,28 +16,6 @@ export const certainlyNotSent = (error: unknown): boolean => {
   const { cause } = error as { readonly cause?: { readonly code?: unknown; readonly syscall?: unknown } }
   // An open connection also ends with EHOSTUNREACH, when its machine is switched off.
   return NOT_SENT.has(cause?.code) && cause?.syscall !== 'read' && cause?.syscall !== 'write'
-}
-
-const ADDED_ROUTES: Partial<Record<Operation['op'], string>> = {
-  watch: 'live queries',
-  outcome: 'wasCommitted()',
-  queryAll: 'the feed of changes',
-  changes: 'the feed of changes',
-}
-
-/** A gateway of an earlier release refuses the filters and pages of lists, and the added routes, as a mistake of the caller. */
-export const orTooOld = (operation: Operation, cause: DbClusterError): DbClusterError => {
-  const tooOld = (what: string): DbClusterError =>
-    new DbClusterError('UPGRADE_REQUIRED', `the server is too old for ${what}`, {
-      hint: 'upgrade the nodes and gateways first (docs/upgrading.md)',
-      cause,
-    })
-  const added = ADDED_ROUTES[operation.op]
-  if (added !== undefined) return cause.code === 'ROUTE_NOT_FOUND' ? tooOld(added) : cause
-  return (selects(operation) && cause.hint === 'this endpoint takes none') ||
-    (hasSelector(operation) && /^unknown query parameter "(?:match|exclude|copies)"/.test(cause.message))
-    ? tooOld('these filters and pages of lists')
-    : cause
 }
 
 /** The error for an answer that is not from a gateway: the page of a proxy, or of another server. */

@@ -16,7 +16,7 @@ export class Server {
   isDown = false
   /** Whether the last probe got a response. A node without a majority is down, and yet it can serve some requests. */
   isReachable = false
-  /** The node at this URL. Undefined before the first response, and for a gateway, a load balancer or a node before 0.5.0. */
+  /** The node at this URL. Undefined before the first response, and for a gateway or a load balancer. */
   peerId: string | undefined
   readonly #fetch: typeof fetch
   readonly #closing: CancelSignal

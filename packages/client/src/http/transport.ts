@@ -12,7 +12,7 @@ import { ATTEMPTS_MAX, Attempts, backoffMs, isWorthWaiting } from '../retry.js'
 import type { OperationOf, Transport, TransportAnswer, TransportCallOptions, TransportStatus } from '../transport.js'
 import { requestOf } from './endpoints.js'
 import { fetchEvents, readEvent } from './events.js'
-import { certainlyNotSent, orTooOld, unreadableAnswer } from './faults.js'
+import { certainlyNotSent, unreadableAnswer } from './faults.js'
 import { readError, readMeta, resultOf } from './read.js'
 import type { Server } from './server.js'
 import { Servers } from './servers.js'
@@ -175,8 +175,7 @@ class HttpTransport implements Transport {
     if (typeof body !== 'string') {
       return { result: { bytes: body } as TransportAnswer<O>['result'], meta: readMeta({}, attempt) }
     }
-    if (!response.ok)
-      throw orTooOld(operation, readError(response, body) ?? unreadableAnswer(operation.op, response, write))
+    if (!response.ok) throw readError(response, body) ?? unreadableAnswer(operation.op, response, write)
     if (response.headers.get('content-type')?.startsWith('text/event-stream'))
       return readEvent(body, attempt) as TransportAnswer<O>
     const answer = parse(body) ?? unreadableAnswer(operation.op, response, write)

@@ -31,7 +31,7 @@ export const openExport = async (
   operation: OperationOf<'export'>,
   { onProgress, signal }: OpenExportOptions<NodeJobStatus>,
 ): Promise<ExportedFile> => {
-  let status = await beginJob(ask, operation, { signal })
+  let { status } = await beginJob(ask, operation, { signal })
   const { transfer } = status
   const read = async (at: number): Promise<Uint8Array> =>
     (await ask<'readPart'>({ op: 'readPart', transfer, at }, signal)).bytes

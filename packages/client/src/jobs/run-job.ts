@@ -44,10 +44,8 @@ const BACKUP_OPTIONS: OptionNames<BackupOptions> = { ...JOB_OPTIONS, requestId: 
 /** Sends the file of a job. Calls `onLastPart` before it sends the last part. */
 type SendFile = (transfer: string, onLastPart: () => void) => Promise<void>
 
-/** Error codes for lost contact with a job. Nodes before 0.4.0 do not flag a job's own errors, so only the code tells the two cases apart. */
+/** Error codes for lost contact with a job. */
 const LOST = ['NODE_UNREACHABLE', 'TIMEOUT', 'TRANSFER_NOT_FOUND', 'SHUTTING_DOWN']
-/** Error codes that mean that a node refused a request for the job's status. The job itself continues. */
-const REFUSED = ['UNAUTHENTICATED', 'RATE_LIMITED', 'CONCURRENCY_LIMITED', 'OVERLOADED']
 
 /** Checks the options of an SDK method, adds them to the operation, and calls {@link runJob}. */
 export const follow = async (
@@ -75,8 +73,8 @@ export const runJob = async (
   { send, ...options }: JobOptions<NodeJobStatus> & { readonly send?: SendFile } = {},
 ): Promise<NodeJobStatus> => {
   const { signal, onProgress } = options
-  let status = await beginJob(ask, operation, options)
-  const { transfer, job } = status
+  let { job, status } = await beginJob(ask, operation, options)
+  const { transfer } = status
   // Tells the node to end the job. An error from this request is ignored, because the node ends an abandoned job after a minute anyway.
   const end = (): Promise<unknown> => ask<'endTransfer'>({ op: 'endTransfer', transfer }).catch(() => undefined)
   let mayComplete = send === undefined ? mayChange(operation.op) : status.phase !== 'receiving'
@@ -93,13 +91,12 @@ export const runJob = async (
     return status
   } catch (error) {
     const ended = end()
-    const { code, details } = error as DbClusterError
+    const { details } = error as DbClusterError
     // Wait until the node has received the cancellation, because the application may exit as soon as `runJob` rejects.
     if (signal?.aborted) await ended
-    const isUnmarkedFailure = job === undefined && !LOST.includes(code) && !REFUSED.includes(code)
-    if (!mayComplete || isJobFailure({ details }) || isUnmarkedFailure) throw error
+    if (!mayComplete || isJobFailure({ details })) throw error
     await ended
-    const last = job === undefined ? undefined : await lookUp(ask, { job, transfer }, error)
+    const last = await lookUp(ask, { job, transfer }, error)
     if (last?.phase === 'done') return last
     throw unknownOutcome(operation, job, error)
   }
@@ -113,24 +110,16 @@ export const beginJob = async (
   ask: AskNodes,
   operation: OperationOf<JobKind>,
   { job: given = operation.job, signal }: Omit<JobOptions, 'onProgress'>,
-): Promise<NodeJobStatus> => {
+): Promise<{ readonly job: string; readonly status: NodeJobStatus }> => {
   const job = given ?? randomId()
   try {
-    return await ask<JobKind>(
-      { ...operation, job, ...(given && { repeated: true }) },
-      signal?.aborted ? signal : undefined,
-    )
+    const request = { ...operation, job, ...(given && { repeated: true }) } as OperationOf<JobKind>
+    return { job, status: await ask<JobKind>(request, signal?.aborted ? signal : undefined) }
   } catch (error) {
-    if (!isDbClusterError(error) || isJobFailure(error)) throw error
-    const takesNoId = error.code === 'UPGRADE_REQUIRED' || error.message.includes('"job"')
-    if (error.code !== 'OUTCOME_UNKNOWN') {
-      // Older servers reject job ids. Retry without the id, unless the caller chose it.
-      if (takesNoId && given === undefined) return ask<JobKind>(operation)
-      throw error
-    }
+    if (!isDbClusterError(error) || isJobFailure(error) || error.code !== 'OUTCOME_UNKNOWN') throw error
     const status = await lookUp(ask, { job }, error.cause)
     if (status === undefined) throw unknownOutcome(operation, job, error)
-    return status
+    return { job, status }
   }
 }
 
@@ -161,9 +150,9 @@ const lookUp = async (
   return known?.status
 }
 
-const unknownOutcome = ({ op }: OperationOf<JobKind>, job: string | undefined, cause: unknown): DbClusterError =>
+const unknownOutcome = ({ op }: OperationOf<JobKind>, job: string, cause: unknown): DbClusterError =>
   new DbClusterError('OUTCOME_UNKNOWN', `the outcome of this ${op} is not known: ${(cause as Error).message}`, {
-    hint: `check the database before you repeat it${job === undefined ? '' : `; \`dbcluster jobs\` shows the job ${job}`}`,
-    details: job === undefined ? undefined : { job },
+    hint: `check the database before you repeat it; \`dbcluster jobs\` shows the job ${job}`,
+    details: { job },
     cause,
   })

@@ -1,15 +1,5 @@
-import {
-  DbClusterError,
-  FIRST_LEVEL,
-  isDbClusterError,
-  levelFor,
-  OLDEST_LEVEL,
-  type Operation,
-} from '@dbcluster/protocol/client'
+import { DbClusterError, levelFor, OLDEST_LEVEL, type Operation } from '@dbcluster/protocol/client'
 import { exchange, type Nodes, type Sending } from './exchange.js'
-
-/** Only a narrow token is refused the status, and a node that knows such tokens has this level at least. */
-const NARROW_TOKEN_LEVEL = 5
 
 /** Keeps new operations away from nodes of an older release, which would refuse them as malformed. */
 export class NodeLevels {
@@ -23,33 +13,26 @@ export class NodeLevels {
   }
 
   /**
-   * Checks that a node knows an operation. Returns no promise where nothing has to be asked, as for all of the first release.
+   * Checks that a node knows an operation. Returns no promise where nothing has to be asked, as for all operations of the oldest level.
    * @throws DbClusterError `UPGRADE_REQUIRED`, and what the node answers when it is asked for its status
    */
   check(peerId: string, operation: Operation, options: Sending): Promise<void> | undefined {
     const needed = levelFor(operation)
     if (needed <= (this.#levels.get(peerId) ?? OLDEST_LEVEL)) return undefined
-    return exchange<'networkStatus'>(this.#nodes, peerId, { op: 'networkStatus' }, options).then(
-      ({ result }) => {
-        const node = result.nodes.find(({ peer_id }) => peer_id === peerId)
-        // A node that is not admitted yet does not list itself. Only its answer can show what it knows.
-        if (node === undefined) return
-        const { level = FIRST_LEVEL, version = '0.1.0', name } = node
-        this.#levels.set(peerId, level)
-        if (level >= needed) return
-        throw new DbClusterError(
-          'UPGRADE_REQUIRED',
-          `the node ${name || peerId} runs ${version}, which is too old for this ${operation.op}`,
-          {
-            hint: 'upgrade the nodes first (docs/upgrading.md)',
-            details: { level, needed },
-          },
-        )
-      },
-      (error: unknown) => {
-        if (!isDbClusterError(error) || error.details?.rows_only !== true) throw error
-        this.#levels.set(peerId, NARROW_TOKEN_LEVEL)
-      },
-    )
+    return exchange<'networkStatus'>(this.#nodes, peerId, { op: 'networkStatus' }, options).then(({ result }) => {
+      const { level, version, name } = result.nodes.find(({ peer_id }) => peer_id === peerId) ?? {}
+      // A node that is not admitted yet does not list itself. Only its answer can show what it knows.
+      if (level === undefined) return
+      this.#levels.set(peerId, level)
+      if (level >= needed) return
+      throw new DbClusterError(
+        'UPGRADE_REQUIRED',
+        `the node ${name} runs ${version}, which is too old for this ${operation.op}`,
+        {
+          hint: 'upgrade the nodes first (docs/upgrading.md)',
+          details: { level, needed },
+        },
+      )
+    })
   }
 }

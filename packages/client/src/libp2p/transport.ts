@@ -29,6 +29,8 @@ export interface NodeTransportConfig {
 /** Sends each request to the node of the leader, if we know it. If a node fails, the next attempt asks another one. */
 export class NodeTransport implements Transport {
   readonly network: Nodes['network']
+  /** A gateway may pass on the bodies of its requests. */
+  readonly takesRaw = true
   readonly #nodes: Nodes
   readonly #config: NodeTransportConfig
   readonly #placements = new Placements()
@@ -58,11 +60,6 @@ export class NodeTransport implements Transport {
       this.#wasConnected = true
       this.#mismatches.clear()
     })
-  }
-
-  /** A getter, so that a program's copy or wrapper of this transport gets only the usual results. */
-  get takesRaw(): true {
-    return true
   }
 
   async connect(): Promise<void> {

@@ -90,17 +90,11 @@ export const run = async (
   const mismatches = await findMismatches(db, migration, options)
   // The others must be repaired, and have no orphans then.
   const untouched = mismatches.filter(({ isTouched }) => !isTouched)
-  try {
-    const notes = untouched.map(({ table, message }) => `${file} did not check ${table} for orphans: ${message}`)
-    return { notes, ...(await send(countOrphans(mismatches), countOrphans(untouched))) }
-  } catch (error) {
-    // Nodes before 0.5.0 count only all tables. There, a migration passes if it repairs them all.
-    if (failedAtClaim(error) && error.code === 'NONDETERMINISTIC_SQL') return await send('0')
-    throw error
-  }
+  const notes = untouched.map(({ table, message }) => `${file} did not check ${table} for orphans: ${message}`)
+  return { notes, ...(await send(countOrphans(mismatches), countOrphans(untouched))) }
 }
 
-const failedAtClaim = (error: unknown): error is DbClusterError => isDbClusterError(error) && error.statementIndex === 1
+const failedAtClaim = (error: unknown): boolean => isDbClusterError(error) && error.statementIndex === 1
 
 /** The error of {@link run} with the file, and the line if a statement of the file has failed. */
 export const explainFailure = (migration: PreparedMigration, cause: DbClusterError): DbClusterError => {
@@ -131,11 +125,5 @@ const ownFailure = ({ statements }: PreparedMigration, cause: DbClusterError): D
       hint: 'give the columns that this foreign key refers to a unique index, in this file or an earlier one',
     })
   }
-  const isTooOld =
-    (code === 'NONDETERMINISTIC_SQL' && statementIndex === 1) ||
-    (code === 'INVALID_REQUEST' && statementIndex === undefined && message.includes('foreign_keys'))
-  if (!isTooOld) return undefined
-  return new DbClusterError('UPGRADE_REQUIRED', 'the server is too old for a migration without foreign keys', {
-    hint: 'upgrade the nodes and gateways first (docs/upgrading.md)',
-  })
+  return undefined
 }

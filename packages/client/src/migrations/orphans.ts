@@ -15,7 +15,7 @@ export interface Mismatch {
 
 /**
  * The number of rows whose foreign key has no parent, as an SQL expression. The nodes allow `pragma_foreign_key_check` in a write only in
- * exactly these subqueries, and those before 0.5.0 only in the first.
+ * exactly these subqueries.
  */
 export const countOrphans = (without: readonly Mismatch[]): string => {
   if (without.length === 0) return '(SELECT count(*) FROM pragma_foreign_key_check)'

@@ -10,7 +10,7 @@ import {
   tooManyStreams,
   type WatchOperation,
 } from '@dbcluster/protocol'
-import { type CallComponents, type Caller, callNodes } from '../call-nodes.js'
+import { type CallComponents, type CallContext, callNodes } from '../call-nodes.js'
 import { createStreamingGuard, type GuardComponents } from '../guards/guards.js'
 import { ResourceLimiter } from '../guards/resource-limiter.js'
 import { onAbortOf } from '../http/hono-exchange.js'
@@ -41,7 +41,7 @@ type Components = GuardComponents & CallComponents & { readonly logger: Logger }
 /** One open stream. */
 interface Following {
   readonly operation: WatchOperation
-  readonly caller: Caller
+  readonly caller: CallContext
   readonly format: Format
   readonly events: EventStream
 }

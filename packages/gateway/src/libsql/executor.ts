@@ -10,10 +10,10 @@ import {
   toDbClusterError,
   valuesOf,
 } from '@dbcluster/protocol'
-import { type CallComponents, type Caller, callNodes } from '../call-nodes.js'
+import { type CallComponents, type CallContext, callNodes } from '../call-nodes.js'
 
 /** A caller and the database that its statements run on. */
-export interface DatabaseCaller extends Caller {
+export interface DatabaseCaller extends CallContext {
   readonly database: string
 }
 
@@ -89,7 +89,7 @@ export class NodeExecutor implements Executor {
   }
 }
 
-const ignoreDisconnect: Caller['onDisconnect'] = () => () => undefined
+const ignoreDisconnect: CallContext['onDisconnect'] = () => () => undefined
 
 /** Returns an error that the statement caused. @throws DbClusterError any other error */
 const asStatementError = (thrown: unknown): DbClusterError => {

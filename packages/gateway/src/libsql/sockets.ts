@@ -2,10 +2,10 @@ import type { IncomingMessage } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { type Holder, holderOf, Shares } from '@dbcluster/base'
 import { SocketSession } from '@dbcluster/libsql'
-import { DbClusterError, isDbClusterError, type Logger, toDbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, isDbClusterError, type Logger } from '@dbcluster/protocol'
 import { createSqlPlanner } from '@dbcluster/sql'
 import { type WebSocket, WebSocketServer } from 'ws'
-import { type CallComponents, type Caller, callNodes } from '../call-nodes.js'
+import { type CallComponents, type CallContext, callNodes } from '../call-nodes.js'
 import type { GuardComponents } from '../guards/guards.js'
 import type { Reservation } from '../guards/resource-limiter.js'
 import { checkDensity } from '../request/json-density.js'
@@ -82,17 +82,10 @@ export class LibsqlSockets {
     return origin.replace(/^https?:\/\//, '') === host
   }
 
-  /** @returns undefined if the nodes are too old to say it @throws DbClusterError if they refuse the credential */
-  async #holderOf(caller: Caller): Promise<Holder | undefined> {
-    try {
-      const { databases, ...principal } = (await callNodes<'whoami'>(this.#components, { op: 'whoami' }, caller)).result
-      return holderOf({ ...principal, ...(databases && { databases: [...databases] }) })
-    } catch (thrown) {
-      if (!['INVALID_REQUEST', 'UPGRADE_REQUIRED'].includes(toDbClusterError(thrown).code)) throw thrown
-      // Every release knows this operation.
-      await callNodes(this.#components, { op: 'networkStatus' }, caller)
-      return undefined
-    }
+  /** @throws DbClusterError if the nodes refuse the credential */
+  async #holderOf(caller: CallContext): Promise<Holder> {
+    const { databases, ...principal } = (await callNodes<'whoami'>(this.#components, { op: 'whoami' }, caller)).result
+    return holderOf({ ...principal, ...(databases && { databases: [...databases] }) })
   }
 
   /** @returns a function that frees the slot @throws DbClusterError `CONCURRENCY_LIMITED` */
@@ -135,7 +128,7 @@ export class LibsqlSockets {
           countFor(credential)
           const holder = await this.#holderOf({ credential, requestId, onDisconnect })
           leaveSlot?.()
-          if (holder !== undefined && webSocket.readyState === webSocket.OPEN) leaveSlot = this.#takeSlot(holder)
+          if (webSocket.readyState === webSocket.OPEN) leaveSlot = this.#takeSlot(holder)
         },
         onRefused: () => webSocket.close(POLICY_VIOLATION, 'the hello was refused'),
         hold: (bytes) => counted?.reservation.reserveResponse(bytes) ?? (() => undefined),

@@ -7,7 +7,7 @@ import {
   type Interaction,
   type Outcome,
   type Statement,
-} from '../../src/index.js'
+} from '../../src/executor.js'
 
 /** Runs statements in SQLite, in memory, and notes how many came at a time. It has room for one open transaction. */
 export class SqliteExecutor implements Executor {

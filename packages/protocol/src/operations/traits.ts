@@ -1,7 +1,7 @@
 import { TRAITS } from '../../generated/operations.js'
 import { LIMITS } from '../limits.js'
 import type { AuditedOperation, DataOperation, Operation, OperationName, OperationTraits } from './declaration.js'
-import { SELECTOR_FIELDS, selectionOf } from './results/lists.js'
+import { selectionOf } from './results/lists.js'
 
 /** The traits of every operation, by its name. Authorization, audit, time limits, retries and routing go by them. */
 export const OPERATIONS: Readonly<Record<OperationName, OperationTraits & { readonly audit?: AuditedOperation }>> =
@@ -52,7 +52,3 @@ const LISTS: ReadonlySet<string> = new Set(['list', 'inventory', 'backups', 'dat
 /** Whether an operation asks for a part of a list. */
 export const selects = (operation: Operation): boolean =>
   LISTS.has(operation.op) && Object.keys(selectionOf(operation)).length > 0
-
-/** Whether an operation asks for a list with a filter of level 4. */
-export const hasSelector = (operation: Operation): boolean =>
-  LISTS.has(operation.op) && SELECTOR_FIELDS.some((field) => field in operation)

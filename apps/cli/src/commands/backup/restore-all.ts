@@ -81,17 +81,10 @@ export const restoreAll = async (
   return missing.length + taken.length === 0
 }
 
-const printStart = (
-  { network, taken_at, keys, databases, reserved }: RestoredNetwork,
-  at: number | undefined,
-): void => {
+const printStart = ({ network, taken_at, keys, databases }: RestoredNetwork, at: number | undefined): void => {
   process.stdout.write(
     `Network ${network}, as it was at ${taken_at}: API keys ${keys}, databases ${databases.length}\n`,
   )
-  if (reserved !== true)
-    process.stderr.write(
-      'Nodes before 0.4.0 reserve no names. Keep applications stopped until this command has ended.\n',
-    )
   if (at === undefined) return
   const time = new Date(at).toISOString()
   process.stdout.write(
@@ -180,13 +173,8 @@ const restoreOne = async (
 
 const runRestore = async (name: string, { ask, source, running, signal }: Run): Promise<TransferStatus> => {
   const { app, database } = splitInternalName(name)
-  const operation = { op: 'restore', database, as: database, ...source } as const
-  const follow = (job?: string): Promise<TransferStatus> =>
-    runJob(stepsOver(ask, app), { ...operation, wake: false }, { signal, job }).catch((error: unknown) => {
-      if (toDbClusterError(error).code !== 'UPGRADE_REQUIRED') throw error
-      // Nodes before 0.5.0 wake each database.
-      return runJob(stepsOver(ask, app), operation, { signal, job })
-    })
+  const operation = { op: 'restore', database, as: database, ...source, wake: false } as const
+  const follow = (job?: string): Promise<TransferStatus> => runJob(stepsOver(ask, app), operation, { signal, job })
   const earlier = running.has(name) ? await follow(running.get(name)).catch(() => undefined) : undefined
   if (earlier !== undefined) return earlier
   for (let polls = 0; ; polls += 1) {

@@ -1,5 +1,5 @@
 import type { Client } from '@dbcluster/client'
-import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
+import { DbClusterError } from '@dbcluster/protocol'
 import type { Command } from 'commander'
 import { withDatabase } from '../../connection/database-connection.js'
 import type { AppOptions, ProcessInit } from '../../connection/key-connection.js'
@@ -52,15 +52,10 @@ export const addDeleteCommand = (db: Command, init: ProcessInit): void => {
 
 /** The lines that name the copies that an erasure with copies takes and leaves. */
 const describeCopies = async (client: Client, name: string): Promise<string> => {
-  try {
-    const { erasedCopies, erasedCount, copies } = await client.databases.previewErasure(name)
-    const more = erasedCount > erasedCopies.length ? `, and ${erasedCount - erasedCopies.length} more` : ''
-    const left = copies.length === 0 ? '' : `Copies that stay: ${copies.map(({ database }) => database).join(', ')}\n`
-    return `Copies that go with ${name}: ${erasedCopies.join(', ') || 'none'}${more}\n${left}`
-  } catch (error) {
-    if (!isDbClusterError(error) || error.code !== 'UPGRADE_REQUIRED') throw error
-    return `The copies of ${name} cannot be listed until all nodes are upgraded. Older nodes may also erase the copies of an earlier database of this name\n`
-  }
+  const { erasedCopies, erasedCount, copies } = await client.databases.previewErasure(name)
+  const more = erasedCount > erasedCopies.length ? `, and ${erasedCount - erasedCopies.length} more` : ''
+  const left = copies.length === 0 ? '' : `Copies that stay: ${copies.map(({ database }) => database).join(', ')}\n`
+  return `Copies that go with ${name}: ${erasedCopies.join(', ') || 'none'}${more}\n${left}`
 }
 
 /**

@@ -16,7 +16,6 @@ interface QueryOptions extends JsonOptions, SelectorOptions {
   readonly mode?: (typeof MODES)[number]
   readonly headers?: true
   readonly after?: string
-  readonly concurrency: number
   /** The time limit for each database, in seconds. */
   readonly timeout: number
 }
@@ -37,14 +36,13 @@ export const addQueryCommand = (db: Command, init: ProcessInit): void => {
     .option('--json', 'the same as --mode json')
     .option('--headers', 'begin list, tabs and csv with the names of the columns')
     .option('--after <name>', 'continue after this database')
-    .option('--concurrency <number>', 'databases at a time, only with nodes before 0.6.0', integerOption(1, 64), 32)
     .option('--timeout <seconds>', 'for one database', integerOption(1, 600), LIMITS.queryTimeoutMs / 1_000)
     .addHelpText('after', HELP)
     .action((sql: string, options: QueryOptions) =>
       withTargets([], { ...init, ...options }, (client, names, filters) => {
-        const { after, concurrency, timeout } = options
+        const { after, timeout } = options
         return printAll(
-          client.databases.query(filters, sql, { after, concurrency, timeoutMs: 1_000 * timeout }),
+          client.databases.query(filters, sql, { after, timeoutMs: 1_000 * timeout }),
           names.filter((name) => name > (after ?? '')).length,
           options,
         )

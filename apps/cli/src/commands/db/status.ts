@@ -49,7 +49,7 @@ export const describeStatus = (
     String(raft_port),
     last_query === null ? '-' : formatAge(nowMs - Date.parse(last_query)),
   ])
-  const pairs = settings === undefined ? [] : settingPairs(settings)
+  const pairs = settingPairs(settings)
   const move =
     moving === undefined ? '' : `\nA replica is moving from ${labelOf(moving.from)} to ${labelOf(moving.to)}.`
   const logs = replicas.map(({ peer_id, page_log: log }) =>

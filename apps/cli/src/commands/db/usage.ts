@@ -83,7 +83,7 @@ const describePlan = ({ fingerprint, plan }: StatementUsage): string =>
   plan?.length ? `\n${[fingerprint, ...plan].map((line) => withoutControls(line)).join('\n  ')}\n` : ''
 
 const figuresOf = ({ own_ms, total_ms, count, p99_ms, rows, errors, full_scan }: StatementUsage): readonly string[] => [
-  own_ms === undefined ? '-' : formatDuration(own_ms),
+  formatDuration(own_ms),
   formatDuration(total_ms),
   formatNumber(count),
   formatDuration(p99_ms),

@@ -16,14 +16,12 @@ import { stringify } from 'yaml'
 import { chooseDataDir } from '../../connection/choose-data-dir.js'
 import { readKeys, usesSecret } from '../../connection/data-directory.js'
 import type { ProcessInit } from '../../connection/key-connection.js'
-import { keysDirOption } from '../../deprecated.js'
 import { filesOption, listOption, nodeOption } from '../../terminal/options.js'
 import { addApiKeyCommands } from './api-keys.js'
 import { addSecretCommand, ROTATING_A_SECRET } from './secret.js'
 
 interface DataOption {
   readonly dataDir: string
-  readonly dir?: string
 }
 
 /** The length of a key's fingerprint in hexadecimal digits. It is enough to compare two keys by eye, and does not help to guess a key. */
@@ -53,19 +51,18 @@ export const addKeysCommand = (program: Command, environment: ProcessInit): void
   const logger = createLogger({ level: 'warn' })
   addApiKeyCommands(keys, environment)
   addSecretCommand(keys, environment.directory)
-  const files = (dataDir: string, dir = join(dataDir, 'keys')) => ({
-    networkKeyFile: resolve(environment.directory, dir, 'network.key'),
-    clusterKeyFile: resolve(environment.directory, dir, 'cluster.key'),
-    identityFile: resolve(environment.directory, dir, 'identity.key'),
+  const files = (dataDir: string) => ({
+    networkKeyFile: resolve(environment.directory, dataDir, 'keys', 'network.key'),
+    clusterKeyFile: resolve(environment.directory, dataDir, 'keys', 'cluster.key'),
+    identityFile: resolve(environment.directory, dataDir, 'keys', 'identity.key'),
   })
 
   keys
     .command('make')
     .description('create the network key and the cluster key of a new network; existing keys stay')
     .addOption(filesOption())
-    .addOption(keysDirOption())
-    .action(async ({ dataDir, dir }: DataOption) => {
-      const { networkKeyFile, clusterKeyFile } = files(dataDir, dir)
+    .action(async ({ dataDir }: DataOption) => {
+      const { networkKeyFile, clusterKeyFile } = files(dataDir)
       await loadOrCreateKeys({ networkKeyFile, clusterKeyFile, bootstrapPeers: [], firstStart: true, logger })
       process.stdout.write(
         `${networkKeyFile}\n${clusterKeyFile}\n\n` +
@@ -78,11 +75,10 @@ export const addKeysCommand = (program: Command, environment: ProcessInit): void
     .command('show')
     .description("show the fingerprints of a node's keys, and its peer id")
     .addOption(nodeOption())
-    .addOption(keysDirOption())
-    .action(async ({ dataDir, dir }: Partial<DataOption>) => {
-      const chosen = dir ?? (await chooseDataDir(environment, dataDir))
-      const ofSecret = dir === undefined && (await usesSecret(chosen)) ? await readKeys(chosen) : undefined
-      process.stdout.write(await describeKeys(files(chosen, dir), ofSecret, logger))
+    .action(async ({ dataDir }: Partial<DataOption>) => {
+      const chosen = await chooseDataDir(environment, dataDir)
+      const ofSecret = (await usesSecret(chosen)) ? await readKeys(chosen) : undefined
+      process.stdout.write(await describeKeys(files(chosen), ofSecret, logger))
     })
 
   keys
@@ -91,10 +87,9 @@ export const addKeysCommand = (program: Command, environment: ProcessInit): void
     .addArgument(new Argument('<key>', 'which key').choices(['network', 'cluster']))
     .addArgument(new Argument('<step>', 'which step').choices([...ROTATION_STEPS]))
     .addOption(nodeOption())
-    .addOption(keysDirOption())
-    .action(async (which: 'network' | 'cluster', step: RotationStep, { dataDir, dir }: Partial<DataOption>) => {
-      const chosen = dir ?? (await chooseDataDir(environment, dataDir))
-      if (dir === undefined && (await usesSecret(chosen))) {
+    .action(async (which: 'network' | 'cluster', step: RotationStep, { dataDir }: Partial<DataOption>) => {
+      const chosen = await chooseDataDir(environment, dataDir)
+      if (await usesSecret(chosen)) {
         throw new DbClusterError(
           'CONFLICT',
           `the node of ${chosen} has its keys from a secret, so exchange the secret`,
@@ -103,7 +98,7 @@ export const addKeysCommand = (program: Command, environment: ProcessInit): void
           },
         )
       }
-      const { networkKeyFile, clusterKeyFile } = files(chosen, dir)
+      const { networkKeyFile, clusterKeyFile } = files(chosen)
       const file = which === 'network' ? networkKeyFile : clusterKeyFile
       process.stdout.write(`${await rotateKey({ which, file, step, logger })}\n${AFTERWARDS[step]}\n`)
     })

@@ -102,7 +102,7 @@ const findRestored = async (
   )
   const template = [...done].find(isTemplate) ?? [...done][0]
   if (template === undefined) return done
-  // An earlier release has no such list. Nor is there one if that database was deleted meanwhile.
+  // There is no such list if that database was deleted meanwhile.
   const { groups = [] } =
     (await client.databases.behind({ ...filters, copies: true, template }).catch(() => undefined)) ?? {}
   const suspects = groups.flatMap(({ state, databases }) =>
@@ -132,10 +132,7 @@ const waitForCopies = async (
   let awaited: readonly JobInfo[] | undefined
   for (;;) {
     const list = await client.jobs.list({ state: 'running', limit: LIMITS.jobsListed }).catch((error: unknown) => {
-      const { code } = toDbClusterError(error)
-      // Assume that no copy is running. A server that is too old to list jobs cannot create databases from templates either.
-      if (code === 'UPGRADE_REQUIRED') return { jobs: [], unreachable: [] }
-      if (code === 'FORBIDDEN') return undefined
+      if (toDbClusterError(error).code === 'FORBIDDEN') return undefined
       throw error
     })
     const copies = list?.jobs.filter(({ state, source = '' }) => state === 'running' && sources.has(source)) ?? []

@@ -2,8 +2,6 @@ import { DbClusterError, type NetworkStatus, type NodeStatus, type RepairProgres
 import { labelsFrom } from '../../connection/find-node.js'
 import { describeRepairs } from '../../terminal/describe-nodes.js'
 
-/** The command also works with older networks, whose drained nodes keep their quarantine. */
-const QUARANTINE_LEVEL = 5
 /** How often to report that a drain makes no progress. The report names the remaining replicas and gives advice. */
 const TELL_MS = 60_000
 /** The command stops waiting if no replica has moved for this long. Even a large database is copied in less time. */
@@ -68,19 +66,13 @@ export class DrainProgress {
  * @returns undefined while the node still has files to delete from that folder
  * @throws DbClusterError `CONFLICT` when an operator undid the drain, `NODE_NOT_FOUND` when the node was forgotten, `TIMEOUT` after 15 minutes
  */
-export const quarantineOf = (
-  { nodes, level = 1 }: NetworkStatus,
-  peerId: string,
-  waitedMs: number,
-): string | undefined => {
+export const quarantineOf = ({ nodes }: NetworkStatus, peerId: string, waitedMs: number): string | undefined => {
   const node = nodes.find((one) => one.peer_id === peerId)
   if (node === undefined) throw forgotten(peerId)
   const { waiting, kept = [] } = node.quarantine ?? {}
   if (waiting === 0 && kept.length === 0) return 'It is empty.'
   if (waiting === 0)
     return `It has no replicas. Its data_dir/quarantine may have the only copy of rows of ${kept.join(', ')}: save what you need.`
-  if (waiting === undefined && level < QUARANTINE_LEVEL)
-    return 'It has no replicas. Before release 0.5.0, their rows stay in its data_dir/quarantine.'
   // If the node is no longer draining, an operator undid the drain. Wait `TELL_MS` before reporting that, because the status may be stale.
   if (node.draining !== true && waitedMs >= TELL_MS) throw undone(node, nodes)
   if (waitedMs < GIVE_UP_MS) return undefined

@@ -25,7 +25,7 @@ export const About = ({
   <>
     <Connect of={of} />
     <Usage of={of} />
-    {status.settings && <SettingsCard of={of} settings={status.settings} limitBytes={status.sizeLimitBytes ?? null} />}
+    <SettingsCard of={of} settings={status.settings} limitBytes={status.sizeLimitBytes} />
     <Replicas of={of} status={status} />
   </>
 )

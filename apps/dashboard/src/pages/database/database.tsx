@@ -79,7 +79,7 @@ export const DatabasePage = ({ route }: { readonly route: DatabaseRoute }): JSX.
   const beside = value && (
     <>
       <DatabaseBadges of={value} />
-      {value.settings && <BranchFacts of={ref} settings={value.settings} />}
+      <BranchFacts of={ref} settings={value.settings} />
     </>
   )
   return (

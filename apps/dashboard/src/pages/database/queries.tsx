@@ -55,15 +55,12 @@ export const Queries = ({ of, query }: { readonly of: DatabaseRef; readonly quer
   )
 }
 
-/** A server of an earlier release reports only the total time. */
-const ownMsOf = ({ ownMs, totalMs }: StatementUsage): number => ownMs ?? totalMs
-
 const columnsFor = (
   statements: readonly StatementUsage[],
   sort: StatementSort,
   hrefWith: (changes: Query) => string,
 ): readonly Column<StatementUsage>[] => {
-  const allMs = statements.reduce((sum, statement) => sum + ownMsOf(statement), 0)
+  const allMs = statements.reduce((sum, statement) => sum + statement.ownMs, 0)
   const figure = (
     name: StatementSort,
     label: string,
@@ -91,12 +88,12 @@ const columnsFor = (
     },
     figure('own', 'Own time', (statement) => (
       <div class="use">
-        {formatMs(ownMsOf(statement))}
-        <Bar share={ownMsOf(statement) / allMs} />
+        {formatMs(statement.ownMs)}
+        <Bar share={statement.ownMs / allMs} />
       </div>
     )),
     figure('count', 'Count', ({ count }) => formatNumber(count)),
-    figure('mean', 'Own, mean', (statement) => formatMs(ownMsOf(statement) / statement.count)),
+    figure('mean', 'Own, mean', (statement) => formatMs(statement.ownMs / statement.count)),
     figure('total', 'Total time', ({ totalMs }) => formatMs(totalMs)),
     figure('p99', 'p99', ({ p99Ms }) => formatMs(p99Ms)),
     figure('rows', 'Rows', ({ rows }) => formatNumber(rows)),

@@ -23,7 +23,7 @@ test.each(writesFixtures ? [...FORMATS] : inTurn(FORMATS, FORMATS.length - 1))(
     })
     try {
       await writeData(await network.start(release), contents)
-      if (contents >= 3) await writeHistories(network, { hasPacks: format >= 4 })
+      if (contents >= 3) await writeHistories(network, { release, hasPacks: format >= 4 })
       if (contents >= 4) await writeFeatures(network.access)
       if (contents >= 5) await writeSleepers(network)
       if (contents >= 6) await writeLives(network)
@@ -48,8 +48,9 @@ if (PLAYS_ALL)
     async ({ format, commit, variant }) => {
       const network = await createStoredNetwork(1, { hasStore: true, isEncrypted: true })
       try {
-        await network.start(await earlierRelease(commit))
-        await writeHistories(network, { hasPacks: true })
+        const release = await earlierRelease(commit)
+        await network.start(release)
+        await writeHistories(network, { release, hasPacks: true })
         await network.kill()
         if (writesFixtures) saveFixture(network, format, variant)
         await network.start()

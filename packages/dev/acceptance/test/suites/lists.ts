@@ -166,7 +166,7 @@ export const describeLists = (of: () => TestCluster): void =>
       })
       for (const { databases } of [cluster.client(), cluster.httpClient()]) {
         const seen = []
-        const options = { args: [41], concurrency: 2 }
+        const options = { args: [41] }
         for await (const one of databases.query(
           { match: ['tenant-*', 'typo', '1e5'] },
           'SELECT n + ? AS n FROM rows',

@@ -108,12 +108,6 @@ export const testStoppedUpgrade = ({ old, level }: Upgrade): void => {
     rmSync(scratch, { recursive: true, force: true })
   })
 
-  test('today’s command and SDK work with the old nodes', async () => {
-    expect((await command(0, ['db', 'list'])).stdout).toMatch(/^demo_asleep +hibernating/m)
-    expect(await rowsOf(cluster.client(), 'awake')).toEqual(rows)
-    if (level >= 3) await manage(cluster.client(), 'new-sdk')
-  })
-
   if (level === 4)
     test('no old node or gateway makes a wide token in place of a narrow one', async () => {
       for (const client of [cluster.httpClient(), cluster.client()])

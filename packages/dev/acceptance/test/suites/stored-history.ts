@@ -1,6 +1,9 @@
 /** Histories in which an open transaction follows each kind of image, and what their restores must give. */
 import { readdirSync } from 'node:fs'
+import { pathToFileURL } from 'node:url'
 import { type Client, createClient } from '@dbcluster/client'
+import { toCamelCase } from '@dbcluster/client/internal'
+import type { EarlierRelease } from '@dbcluster/testkit'
 import { PLAYS_ALL } from '@dbcluster/testkit'
 import { expect } from '@jest/globals'
 import { createClient as createLibsqlClient } from '@libsql/client/http'
@@ -15,8 +18,14 @@ const MISTAKE = 'DELETE FROM people'
 export const HISTORIES = ['of-branch', 'of-import', 'of-restore', 'while-asleep', 'while-awake']
 
 /** Makes the databases, and empties them by mistake. With `hasPacks`, the rows are in merged segments, and the mistakes in packs. */
-export const writeHistories = async ({ access, store }: StoredNetwork, { hasPacks = false } = {}): Promise<void> => {
-  const client = createClient(access)
+export const writeHistories = async (
+  { access, store }: StoredNetwork,
+  { release, hasPacks = false }: { readonly release?: EarlierRelease; readonly hasPacks?: boolean } = {},
+): Promise<void> => {
+  // Today's SDK cannot run jobs on the first release with a history.
+  const client: Client = (release ? await import(pathToFileURL(release.sdk).href) : { createClient }).createClient(
+    access,
+  )
   const [asleep, awake] = await Promise.all([client.database('while-asleep'), client.database('while-awake')])
   for (const database of [asleep, awake]) await database.execute(SCHEMA)
   await client.backups.create(awake.name)
@@ -24,7 +33,7 @@ export const writeHistories = async ({ access, store }: StoredNetwork, { hasPack
   await client.backups.create(asleep.name)
   await asleep.execute('CREATE INDEX by_name ON people (name)')
   await asleep.hibernate()
-  expect(await client.backups.create(asleep.name)).toMatchObject({ isNew: true, backup: { image: true } })
+  expect(toCamelCase(await client.backups.create(asleep.name))).toMatchObject({ isNew: true, backup: { image: true } })
   await asleep.branch('of-branch')
   await client.backups.restore(asleep.name, { as: 'of-restore' })
   await client.databases.import('of-import', new Blob([`${SCHEMA};`]))

@@ -58,7 +58,7 @@ export interface Paged {
 }
 
 /** The filters of level 4. */
-export const SELECTOR_FIELDS = ['match', 'exclude', 'copies']
+const SELECTOR_FIELDS = ['match', 'exclude', 'copies']
 
 /** The fields that select from a list. `exists` is for backups, `names` for inventories that nodes request from each other. */
 const LIST_FIELDS = [

@@ -37,8 +37,8 @@ export const useLiveRows = (
           if (!isVisible) return
         }
       } catch (error) {
-        // During an upgrade, and at the limit of streams, the rows are read once.
-        if (!isDbClusterError(error) || !['UPGRADE_REQUIRED', 'CONCURRENCY_LIMITED'].includes(error.code)) throw error
+        // At the limit of streams, the rows are read once.
+        if (!isDbClusterError(error) || error.code !== 'CONCURRENCY_LIMITED') throw error
         show((await database.query(sql, args, { peek: true, signal })).values)
       }
     }

@@ -62,9 +62,8 @@ const SILENT: Logger = { error: nothing, warn: nothing, info: nothing, debug: no
 /** Every route that a gateway has, as `GET /v1/database/list`. */
 const routesOfGateway = (): readonly string[] =>
   createGateway()({ transport: {} as never, logger: SILENT })
-    .routes // Hono's own spelling of the paths of the API, which are listed with braces too.
-    .filter(({ method, path }) => method !== 'ALL' && !/^\/v1\/.*:/.test(path))
-    .map(({ method, path }) => `${method} ${path}`)
+    .routes.filter(({ method }) => method !== 'ALL')
+    .map(({ method, path }) => `${method} ${path.replaceAll(/:(\w+)/g, '{$1}')}`)
     // Hono lists a route once for each of its middleware.
     .filter((route, index, all) => all.indexOf(route) === index)
 
