@@ -6,6 +6,9 @@ settings:
 
 catalogs:
   default:
+    '@bufbuild/protobuf':
+      specifier: 2.17.0
+      version: 2.17.0
     '@chainsafe/libp2p-gossipsub':
       specifier: npm:@libp2p/gossipsub@17.1.1
       version: 17.1.1
@@ -81,6 +84,9 @@ catalogs:
     '@modelcontextprotocol/server':
       specifier: 2.6.0
       version: 2.6.0
+    '@msgpack/msgpack':
+      specifier: 3.1.6
+      version: 3.1.6
     '@multiformats/multiaddr':
       specifier: 13.0.3
       version: 13.0.3
@@ -2016,9 +2022,15 @@ importers:
 
   packages/rqlite:
     dependencies:
+      '@bufbuild/protobuf':
+        specifier: 'catalog:'
+        version: 2.17.0
       '@dbcluster/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@msgpack/msgpack':
+        specifier: 'catalog:'
+        version: 3.1.6
       '@peculiar/asn1-schema':
         specifier: 'catalog:'
         version: 2.11.1
@@ -2486,6 +2498,9 @@ packages:
 
   '@braidai/lang@1.1.2':
     resolution: {integrity: sha512-qBcknbBufNHlui137Hft8xauQMTZDKdophmLFv05r2eNmdIv/MlPuP4TdUknHG68UdWLgVZwgxVe735HzJNIwA==}
+
+  '@bufbuild/protobuf@2.17.0':
+    resolution: {integrity: sha512-hcPkSz6D7MiTU/5VBBhK+kxaYDoOdQ6yJRFJ3kS8Nydp+VZXfg1vrpABKPNod8bXMufsVCmiUJVIKFzCzta4uw==}
 
   '@chainsafe/as-chacha20poly1305@0.1.0':
     resolution: {integrity: sha512-BpNcL8/lji/GM3+vZ/bgRWqJ1q5kwvTFmGPk7pxm/QQZDbaMI98waOHjEymTjq2JmdD/INdNBFOVSyJofXg7ew==}
@@ -3204,6 +3219,10 @@ packages:
   '@modelcontextprotocol/server@2.6.0':
     resolution: {integrity: sha512-pNAHpwuJ7EhB70XxG3EQOiRSe7/LMA70OaHzK38xnoUaSl/tVxTlqE2OR3fHDcwJsPyS6wNqLMlT4pvWiG7iFg==}
     engines: {node: '>=20'}
+
+  '@msgpack/msgpack@3.1.6':
+    resolution: {integrity: sha512-QaAmS0RNQchnl+wxx2xK/QvGRN1qySh4U7hw8SGJv21CeJrsvRFF8JvntEqznPQ/8KJCnD/vLJn4/Tah6GrbGQ==}
+    engines: {node: '>= 18'}
 
   '@multiformats/dns@1.0.15':
     resolution: {integrity: sha512-W0zAMABtAn+3chgFcPGvllKND7M6GblMAAFcJQTy+iMmGiyFErZYPzAh2b50Y3SFf340iFV7+ckVgZkGfUyxzA==}
@@ -7257,6 +7276,8 @@ snapshots:
 
   '@braidai/lang@1.1.2': {}
 
+  '@bufbuild/protobuf@2.17.0': {}
+
   '@chainsafe/as-chacha20poly1305@0.1.0': {}
 
   '@chainsafe/as-sha256@1.2.5': {}
@@ -8234,6 +8255,8 @@ snapshots:
       '@modelcontextprotocol/core': 2.6.0
       '@opentelemetry/api': 1.9.1
       zod: 4.6.7
+
+  '@msgpack/msgpack@3.1.6': {}
 
   '@multiformats/dns@1.0.15':
     dependencies:

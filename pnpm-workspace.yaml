@@ -6,6 +6,7 @@ packages:
 # Versions live here once; a package says "catalog:". Each is the newest that runs on Node 20 (docs/adr/0002-versions.md).
 # Tools that only the root uses have their versions in its package.json, under pnpmDevDependencies.
 catalog:
+  "@bufbuild/protobuf": 2.17.0
   "@chainsafe/libp2p-gossipsub": npm:@libp2p/gossipsub@17.1.1
   "@codemirror/autocomplete": 6.20.4
   "@codemirror/commands": 6.11.2
@@ -31,6 +32,7 @@ catalog:
   "@libsql/client": 0.18.0
   "@modelcontextprotocol/client": 2.6.0
   "@modelcontextprotocol/server": 2.6.0
+  "@msgpack/msgpack": 3.1.6
   "@multiformats/multiaddr": 13.0.3
   "@noble/hashes": 2.4.0
   "@peculiar/asn1-schema": 2.11.1

@@ -1,7 +1,7 @@
 /** Reads the commands in rqlite's Raft log (`command/proto/command.proto`). Versions 8 to 10 number these fields alike. */
 import { gunzipSync } from 'node:zlib'
+import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire'
 import { DbClusterError, normalizeInteger, type SqlArgs, type SqlValue } from '@dbcluster/protocol'
-import { allBytesIn, bytesIn, encodeField, fieldsOf, numberIn, type ProtobufField } from './protobuf.js'
 import { TAKE_WRITE_LOCK } from './write-lock.js'
 
 const COMMAND = { type: 1, subCommand: 2, compressed: 3 } as const
@@ -37,12 +37,10 @@ export interface DecodedCommand {
  */
 export const decodeCommand = (command: Uint8Array, { onlyLast = false } = {}): DecodedCommand | undefined => {
   try {
-    const request = requestIn(fieldsOf(command))
+    const request = requestIn(command)
     if (request === undefined) return undefined
-    const isTransaction = numberIn(request, REQUEST.transaction) !== 0
-    const all = allBytesIn(request, REQUEST.statements)
-      .slice(onlyLast ? -1 : 0)
-      .map(statementOf)
+    const { isTransaction, statements } = request
+    const all = statements.slice(onlyLast ? -1 : 0).map(statementOf)
     return { isTransaction, statements: isTransaction && all[0]?.sql === TAKE_WRITE_LOCK.sql ? all.slice(1) : all }
   } catch (cause) {
     throw new DbClusterError('INVALID_VALUE', `a log entry of ${command.length} bytes holds no command of rqlite`, {
@@ -54,9 +52,7 @@ export const decodeCommand = (command: Uint8Array, { onlyLast = false } = {}): D
 
 /** The texts of the last statements of a command; none if it runs no SQL on the writing connection. @throws Error when the bytes are no command */
 export const lastStatementsOf = (command: Uint8Array, count: number): readonly string[] =>
-  allBytesIn(requestIn(fieldsOf(command)) ?? [], REQUEST.statements)
-    .slice(-count)
-    .map((statement) => bytesIn(fieldsOf(statement), STATEMENT.sql).toString())
+  (requestIn(command)?.statements ?? []).slice(-count).map((statement) => bytesIn(statement, STATEMENT.sql).toString())
 
 /** The data version that a node's write sets with its last statement; undefined for other commands. @throws Error when the bytes are no command */
 export const dataVersionOf = (command: Uint8Array): number | undefined => {
@@ -70,44 +66,84 @@ export const dataVersionOf = (command: Uint8Array): number | undefined => {
  * @throws Error when the bytes are no command
  */
 export const mayWrite = (command: Uint8Array): boolean => {
-  const type = numberIn(fieldsOf(command), COMMAND.type)
+  const { type } = envelopeOf(command)
   return type !== TYPE.query && type !== TYPE.noop
 }
 
 /** The command that runs one text on the writing connection, outside of a transaction. */
 export const encodeCommand = (sql: string): Uint8Array => {
-  const request = encodeField(REQUEST.statements, encodeField(STATEMENT.sql, Buffer.from(sql)))
-  const subCommand = encodeField(SUB_COMMAND.request, request)
-  return Buffer.concat([encodeField(COMMAND.type, TYPE.execute), encodeField(COMMAND.subCommand, subCommand)])
+  const writer = new BinaryWriter().tag(COMMAND.type, WireType.Varint).int32(TYPE.execute)
+  for (const field of [COMMAND.subCommand, SUB_COMMAND.request, REQUEST.statements])
+    writer.tag(field, WireType.LengthDelimited).fork()
+  return writer.tag(STATEMENT.sql, WireType.LengthDelimited).string(sql).join().join().join().finish()
 }
 
-const requestIn = (command: readonly ProtobufField[]): readonly ProtobufField[] | undefined => {
-  const type = numberIn(command, COMMAND.type)
-  if (type !== TYPE.execute && type !== TYPE.executeQuery) return undefined
-  const stored = bytesIn(command, COMMAND.subCommand)
-  const isCompressed = numberIn(command, COMMAND.compressed) !== 0
-  const subCommand = isCompressed ? gunzipSync(stored, { maxOutputLength: UNCOMPRESSED_BYTES_MAX }) : stored
-  return fieldsOf(bytesIn(fieldsOf(subCommand), SUB_COMMAND.request))
-}
+const EMPTY: Buffer = Buffer.alloc(0)
 
-const statementOf = (message: Buffer): CommandStatement => {
-  const fields = fieldsOf(message)
-  const parameters = allBytesIn(fields, STATEMENT.parameters).map(fieldsOf)
-  const named = parameters.map((one) => [bytesIn(one, PARAMETER.name).toString(), valueIn(one)] as const)
-  const isByName = named.length > 0 && named.every(([name]) => name !== '')
-  return {
-    sql: bytesIn(fields, STATEMENT.sql).toString(),
-    args: isByName ? Object.fromEntries(named) : named.map(([, value]) => value),
+/** Calls `read` for each field of a message, and skips the fields that it does not read. */
+const readFields = (message: Buffer, read: (field: number, reader: BinaryReader) => void): void => {
+  const reader = new BinaryReader(message)
+  while (reader.pos < reader.len) {
+    const [field, wireType] = reader.tag()
+    const { pos } = reader
+    read(field, reader)
+    if (reader.pos === pos) reader.skip(wireType, field)
   }
 }
 
-const valueIn = (parameter: readonly ProtobufField[]): SqlValue => {
-  const field = parameter.find(({ number }) => number !== PARAMETER.name)
-  if (field === undefined) return null
-  const { number, value } = field
-  // The lowest bit of a `sint64` is its sign.
-  if (typeof value === 'bigint')
-    return number === PARAMETER.boolean ? Number(value) : normalizeInteger((value >> 1n) ^ -(value & 1n))
-  if (number === PARAMETER.real) return value.readDoubleLE()
-  return number === PARAMETER.text ? value.toString() : new Uint8Array(value)
+/** A part of the message's Buffer. Texts are read like this too, because the library drops a byte order mark. */
+const bytesOf = (reader: BinaryReader): Buffer => reader.bytes() as Buffer
+
+const bytesIn = (message: Buffer, wanted: number): Buffer => {
+  let bytes = EMPTY
+  readFields(message, (field, reader) => {
+    if (field === wanted) bytes = bytesOf(reader)
+  })
+  return bytes
+}
+
+const envelopeOf = (command: Uint8Array): { type: number; subCommand: Buffer; isCompressed: boolean } => {
+  const envelope = { type: 0, subCommand: EMPTY, isCompressed: false }
+  readFields(Buffer.from(command.buffer, command.byteOffset, command.length), (field, reader) => {
+    if (field === COMMAND.type) envelope.type = reader.int32()
+    if (field === COMMAND.subCommand) envelope.subCommand = bytesOf(reader)
+    if (field === COMMAND.compressed) envelope.isCompressed = reader.bool()
+  })
+  return envelope
+}
+
+const requestIn = (command: Uint8Array): { isTransaction: boolean; statements: Buffer[] } | undefined => {
+  const { type, subCommand, isCompressed } = envelopeOf(command)
+  if (type !== TYPE.execute && type !== TYPE.executeQuery) return undefined
+  const plain = isCompressed ? gunzipSync(subCommand, { maxOutputLength: UNCOMPRESSED_BYTES_MAX }) : subCommand
+  const request = { isTransaction: false, statements: [] as Buffer[] }
+  readFields(bytesIn(plain, SUB_COMMAND.request), (field, reader) => {
+    if (field === REQUEST.transaction) request.isTransaction = reader.bool()
+    if (field === REQUEST.statements) request.statements.push(bytesOf(reader))
+  })
+  return request
+}
+
+const statementOf = (message: Buffer): CommandStatement => {
+  let sql = ''
+  const named: [string, SqlValue][] = []
+  readFields(message, (field, reader) => {
+    if (field === STATEMENT.sql) sql = bytesOf(reader).toString()
+    if (field === STATEMENT.parameters) named.push(parameterOf(bytesOf(reader)))
+  })
+  const isByName = named.length > 0 && named.every(([name]) => name !== '')
+  return { sql, args: isByName ? Object.fromEntries(named) : named.map(([, value]) => value) }
+}
+
+const parameterOf = (message: Buffer): [name: string, value: SqlValue] => {
+  const parameter: [string, SqlValue] = ['', null]
+  readFields(message, (field, reader) => {
+    if (field === PARAMETER.name) parameter[0] = bytesOf(reader).toString()
+    if (field === PARAMETER.integer) parameter[1] = normalizeInteger(BigInt(reader.sint64()))
+    if (field === PARAMETER.real) parameter[1] = reader.double()
+    if (field === PARAMETER.boolean) parameter[1] = Number(reader.bool())
+    if (field === PARAMETER.blob) parameter[1] = new Uint8Array(reader.bytes())
+    if (field === PARAMETER.text) parameter[1] = bytesOf(reader).toString()
+  })
+  return parameter
 }

@@ -1,7 +1,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { LogEntry } from '@dbcluster/protocol'
+import { decodeTimestampToTimeSpec } from '@msgpack/msgpack'
 import { BoltBusyError, LiveBucket } from './live-bolt-file.js'
-import { type Packed, Unpacker } from './msgpack.js'
+import { unpack } from './msgpack.js'
 import { indexOf, keyOf, LOG_BUCKET, raftLogFile } from './raft-log.js'
 
 /** `LogCommand` of hashicorp/raft (log.go). The other types are Raft's own: a new leader, a change of members. */
@@ -80,7 +81,7 @@ export const hasUnreadableEntry = (directory: string, signal?: AbortSignal): Pro
   })
 
 const entryOf = (index: number, value: Buffer): RaftEntry => {
-  const { Index, Term, Type, Data, AppendedAt } = new Unpacker(value).nextMap()
+  const { Index, Term, Type, Data, AppendedAt } = unpack(value)
   if (Index !== index || typeof Term !== 'number' || typeof Type !== 'number')
     throw new Error(`entry ${index} of raft.db has no format that is known here`)
   const command = Buffer.isBuffer(Data) ? Data : Buffer.alloc(0)
@@ -88,12 +89,12 @@ const entryOf = (index: number, value: Buffer): RaftEntry => {
 }
 
 /** Go's binary form of a time has 15 or 16 bytes. Newer encoders write MessagePack's timestamp, of 4, 8 or 12 bytes. */
-const timeOf = (time: Packed | undefined): number => {
+const timeOf = (time: unknown): number => {
+  if (time instanceof Date) return Math.max(0, time.getTime())
   if (!Buffer.isBuffer(time)) return 0
-  const ms = (seconds: number, nanoseconds: number): number =>
-    Math.max(0, seconds * 1_000 + Math.floor(nanoseconds / 1e6))
-  if (time.length === 4) return ms(time.readUInt32BE(), 0)
-  if (time.length === 8) return ms(Number(BigInt.asUintN(34, time.readBigUInt64BE())), time.readUInt32BE() >>> 2)
-  if (time.length === 12) return ms(Number(time.readBigInt64BE(4)), time.readUInt32BE())
-  return ms(Number(time.readBigInt64BE(1)) - UNIX_EPOCH_SECONDS, time.readUInt32BE(9))
+  const { sec, nsec } =
+    time.length <= 12
+      ? decodeTimestampToTimeSpec(time)
+      : { sec: Number(time.readBigInt64BE(1)) - UNIX_EPOCH_SECONDS, nsec: time.readUInt32BE(9) }
+  return Math.max(0, sec * 1_000 + Math.floor(nsec / 1e6))
 }

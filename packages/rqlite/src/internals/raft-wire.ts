@@ -1,11 +1,11 @@
 /** The messages that the host sends to a Raft port (`net_transport.go` and `raft.go` of hashicorp/raft). Their bodies are MessagePack. */
-import { pack, Unpacker } from './msgpack.js'
+import { type Packed, pack, unpackAll } from './msgpack.js'
 
 /** The first byte of a connection tells rqlite that Raft's own protocol follows. */
 export const RAFT = Buffer.from([1])
 
 /** A request that has no field but the version of the protocol. */
-const EMPTY_REQUEST = [0x81, 0xaf, ...Buffer.from('ProtocolVersion'), 3]
+const EMPTY_REQUEST = pack({ ProtocolVersion: 3 })
 
 /** `AppendEntries` of term 0. Each replica refuses that, names its own term, and does nothing else. */
 export const ENTRIES_OF_TERM_0 = Buffer.from([0, ...EMPTY_REQUEST])
@@ -29,11 +29,8 @@ export interface CommittedCommands {
 
 /** `AppendEntries` with commands that the receiver applies at once. */
 export const appendEntries = ({ leader, term, afterIndex, commands }: CommittedCommands): Buffer => {
-  const Entries = commands.map(({ buffer, byteOffset, length }, at) => ({
-    ...{ Index: afterIndex + 1 + at, Term: term, Type: 0 },
-    Data: Buffer.from(buffer, byteOffset, length),
-  }))
-  const sender = { ProtocolVersion: 3, ID: Buffer.from('leader'), Addr: Buffer.from(leader), Term: term }
+  const Entries = commands.map((Data, at) => ({ Index: afterIndex + 1 + at, Term: term, Type: 0, Data }))
+  const sender = { ProtocolVersion: 3, ID: 'leader', Addr: leader, Term: term }
   const position = { PrevLogEntry: afterIndex, PrevLogTerm: term, LeaderCommitIndex: afterIndex + commands.length }
   return Buffer.concat([Buffer.from([0]), pack({ ...sender, ...position, Entries })])
 }
@@ -41,8 +38,8 @@ export const appendEntries = ({ leader, term, afterIndex, commands }: CommittedC
 /** Whether a response to {@link appendEntries} reports success; undefined while bytes are missing. */
 export const isAppended = (response: Buffer): boolean | undefined => {
   try {
-    const values = new Unpacker(response)
-    return String(values.next()) === '' && values.nextMap().Success === true
+    const [error, body] = unpackAll(response) as [Buffer?, Packed?]
+    return body && String(error) === '' && body.Success === true
   } catch (error) {
     return (error as Error).name === 'RangeError' ? undefined : false
   }
