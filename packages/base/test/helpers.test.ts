@@ -36,14 +36,14 @@ describe('LruMap', () => {
     expect(map.peek('b')).toBe(2)
     map.set('c', 3)
     map.set('c', 4)
-    expect([[...map.values()], evicted]).toEqual([[1, 4], ['b']])
+    expect([[...map.values()], evicted]).toEqual([[4, 1], ['b']])
   })
 
   it('limits the total size, and does not store an entry that is too large', () => {
     const map = new LruMap<number>(10, { size: { max: 10, of: (value) => value } })
     for (const [key, value] of Object.entries({ a: 4, b: 4, c: 5, d: 11 })) map.set(key, value)
     map.set('c', 6)
-    expect([...map.values()]).toEqual([4, 6])
+    expect([...map.values()]).toEqual([6, 4])
     map.clear()
     map.set('e', 10)
     expect([...map.values()]).toEqual([10])

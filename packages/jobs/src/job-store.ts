@@ -1,6 +1,6 @@
 import { mkdir, readdir, readFile, rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { type Holder, KeyedMutex, replaceDurably, syncPath } from '@dbcluster/base'
+import { type Holder, KeyedLimit, replaceDurably, syncPath } from '@dbcluster/base'
 import { type AuditEntry, type JobInfo, type Logger, toDbClusterError } from '@dbcluster/protocol'
 import { isObsoleteJobFile } from './upgrader.js'
 import type { Intent } from './work.js'
@@ -28,7 +28,7 @@ export const hasFiles = ({ info }: JobRecord): boolean => info.kind !== 'create'
 export class JobStore {
   readonly #directory: string
   readonly #logger: Logger
-  readonly #writes = new KeyedMutex()
+  readonly #writes = new KeyedLimit(1)
 
   constructor(directory: string, logger: Logger) {
     this.#directory = directory

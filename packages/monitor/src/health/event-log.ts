@@ -28,7 +28,7 @@ interface Entry extends Happening {
 /** Recent events. Each app has its own list, so a busy app displaces nothing of the others. */
 export class EventLog {
   readonly #ofNodes: Entry[] = []
-  /** The app with the newest event is the last. Each list has its newest event first. */
+  /** The app with the newest event is the first. Each list has its newest event first. */
   readonly #ofApps = new LruMap<Entry[]>(EVENT_APPS_MAX)
   #count = 0
 
@@ -41,9 +41,7 @@ export class EventLog {
   /** The newest first. If there are too many, the apps get equal shares. */
   recent(view: View, { label }: NodeNames): readonly NetworkEvent[] {
     const ofApps =
-      view.app === undefined
-        ? [...this.#ofApps.values()].slice(-EVENTS_MAX).reverse()
-        : [this.#ofApps.peek(view.app) ?? []]
+      view.app === undefined ? [...this.#ofApps.values()].slice(0, EVENTS_MAX) : [this.#ofApps.peek(view.app) ?? []]
     const lists = [...ofApps.map((list) => visibleIn(list, view)), this.#ofNodes.slice(NODE_PLACES)]
     const chosen = this.#ofNodes.slice(0, NODE_PLACES)
     for (let rank = 0; rank < EVENTS_MAX && chosen.length < EVENTS_MAX; rank += 1)
