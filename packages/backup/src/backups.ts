@@ -186,13 +186,9 @@ export class Backups {
 
   /**
    * Makes an image of a database, and deletes all backups and segments before it, of all generations. Of a deleted database nothing stays.
+   * With `through`, it covers only generations that have ended.
    * @throws DbClusterError `NOT_REPLICA` when this node's replica may lack something, `BACKUP_STORE_FAILED`, `DISK_FULL`
    */
-  purgeHistory(database: string, signal: AbortSignal, onProgress?: (share: number) => void): Promise<Purged> {
-    return this.purge(database, { signal, onProgress })
-  }
-
-  /** The same; with `through`, only of generations that have ended. */
   async purge(database: string, options: PurgeOptions): Promise<Purged> {
     const own = { catalog: this.catalog(), copier: this.#copier, setBacks: this.#setBacks }
     const parts = { ...this.#components, ...this.#history, ...own }

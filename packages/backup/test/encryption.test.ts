@@ -169,7 +169,7 @@ test('encryptAll does not bring back what a purge deletes meanwhile', async () =
     for await (const chunk of content) chunks.push(chunk)
     if (key.startsWith('history/')) {
       raw.put = upload
-      await net.node().purgeHistory(DATABASE, signal)
+      await net.node().purge(DATABASE, { signal })
     }
     raw.entries.set(key, Buffer.concat(chunks))
   }

@@ -258,7 +258,7 @@ test('a purge also takes the replicas in quarantine from restores', async () => 
     position: { recovery: 0, index: 99 },
   }))
   expect(await net.node().unpurged(DATABASE, copies, signal)).toEqual(copies)
-  await net.node().purgeHistory(DATABASE, signal)
+  await net.node().purge(DATABASE, { signal })
   expect(await net.node().unpurged(DATABASE, copies, signal)).toEqual(copies.slice(1))
 })
 

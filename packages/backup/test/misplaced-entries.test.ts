@@ -107,7 +107,7 @@ test('a database goes on with its history, and makes no more images, beside the 
 test('the mark of a purge and its notice delete nothing of another database', async () => {
   const content = await write(DATABASE, 2)
   await write(OTHER, 9)
-  await world.net.node().purgeHistory(OTHER, signal)
+  await world.net.node().purge(OTHER, { signal })
   const marks = keysIn('').filter((key) => key.endsWith('.purged'))
   expect(marks).toHaveLength(2)
   copy(marks, OTHER, DATABASE)

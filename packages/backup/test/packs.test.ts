@@ -266,7 +266,7 @@ test('a damaged pack fails its moments as damaged, and after a merge as a gap. I
   expect(world.store.packs()).toContain(damaged)
   await expect(restored(atMs)).rejects.toMatchObject({ code: 'HISTORY_GAP' })
   await checkEarlier()
-  await net.node().purgeHistory(DATABASE, signal)
+  await net.node().purge(DATABASE, { signal })
   expect(world.store.packs()).toEqual([])
 })
 
@@ -283,7 +283,7 @@ describe('a purge', () => {
     await write()
     net.sleep()
     const progress: number[] = []
-    await net.node(2).purgeHistory(DATABASE, signal, (share) => progress.push(share))
+    await net.node(2).purge(DATABASE, { signal, onProgress: (share) => progress.push(share) })
     await net.tick()
     expect([ranges(), progress.length > 2, progress]).toEqual([[], true, progress.toSorted()])
     await write()
@@ -305,7 +305,7 @@ describe('a purge', () => {
       during(
         ({ method, key }) => method === 'put' && key.startsWith('history/') && key.includes(DATABASE),
         async () => {
-          await net.node(2).purgeHistory(DATABASE, signal)
+          await net.node(2).purge(DATABASE, { signal })
           if (outcome === 'fails')
             during(
               ({ method }) => method === 'delete',
@@ -328,7 +328,7 @@ describe('a purge', () => {
       net.write({ bytes })
       net.sleep()
       net.losesReport = () => true
-      await net.node(2).purgeHistory(DATABASE, signal)
+      await net.node(2).purge(DATABASE, { signal })
       await net.tick()
       expect([ranges().length, (await search()).entries]).toEqual([1, []])
       await net.tick(MERGE_MS)
@@ -340,7 +340,7 @@ describe('a purge', () => {
     const net = await begin()
     net.write()
     net.losesReport = () => true
-    await net.node(0).purgeHistory(DATABASE, signal)
+    await net.node(0).purge(DATABASE, { signal })
     net.stop(0)
     await net.tick(60_000)
     expect(ranges()).toEqual([])

@@ -154,8 +154,8 @@ describe('after the disks of all nodes were set back', () => {
     ['deleted', () => world.net.delete()],
     ['replaced', () => world.net.replace(77)],
     ['recovered', () => world.net.recover()],
-    ['purged', () => world.net.node().purgeHistory(DATABASE, signal)],
-    ['erased', async () => [world.net.delete(), await world.net.node().purgeHistory(DATABASE, signal)]],
+    ['purged', () => world.net.node().purge(DATABASE, { signal })],
+    ['erased', async () => [world.net.delete(), await world.net.node().purge(DATABASE, { signal })]],
   ])('a database that was %s meanwhile is backed up again, also in its next generation', async (_, change) => {
     await abandon(change)
     const present = write(50)
@@ -169,7 +169,7 @@ describe('after the disks of all nodes were set back', () => {
   })
 
   test('new writes up to the image of a purge are noticed, also if a slow clock dates them', async () => {
-    await abandon(() => world.net.node().purgeHistory(DATABASE, signal))
+    await abandon(() => world.net.node().purge(DATABASE, { signal }))
     world.net.clocks.skewsMs[0] = -DAY_MS
     const present = write(50)
     world.net.clocks.skewsMs[0] = 0
@@ -375,7 +375,7 @@ describe('after the disks of all nodes were set back', () => {
     await abandon(() => world.net.replace(77))
     write(1)
     await settle()
-    await world.net.node().purgeHistory(DATABASE, signal)
+    await world.net.node().purge(DATABASE, { signal })
     expect(await world.net.node().list(DATABASE, signal)).toHaveLength(1)
     expect(world.ranges()).toEqual([])
   })

@@ -230,7 +230,7 @@ describe('a leader whose log begins after the stored history', () => {
     await reached.promise
     // That node now responds too late.
     net.stop(1)
-    await net.node(2).purgeHistory(DATABASE, signal)
+    await net.node(2).purge(DATABASE, { signal })
     released.resolve()
     await filling
     expect(ranges()).toEqual([])

@@ -218,7 +218,7 @@ test('a purge beside a fast clock begins no lineage after a restart', async () =
   shift(0, 30_000)
   write()
   await net.tick()
-  await net.node(0).purgeHistory(DATABASE, signal)
+  await net.node(0).purge(DATABASE, { signal })
   shift(0, 0)
   net.nowMs += 30_000
   for (const id of [0, 1, 2]) net.start(id)

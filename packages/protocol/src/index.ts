@@ -4,7 +4,7 @@ export type { RowsResult } from './encoding/json-rows.js'
 export { type JsonRows, valuesOf } from './encoding/json-rows.js'
 export { parseJsonExactly, tagLongIntegers } from './encoding/parse-json.js'
 export { isFormula, needsApostrophe } from './encoding/spreadsheet.js'
-export { ERROR_CODES, type ErrorCode, type ErrorTraits, errorTraits } from './error-codes.js'
+export { ERROR_CODES, type ErrorCode, errorTraits } from './error-codes.js'
 export {
   DbClusterError,
   type DbClusterErrorInit,
@@ -14,7 +14,7 @@ export {
   toDbClusterError,
   toErrorBody,
 } from './errors.js'
-export { RawJson, type WriteJsonOptions, writeJson } from './json.js'
+export { RawJson, writeJson } from './json.js'
 export {
   announceVersion,
   FIRST_LEVEL,
@@ -120,7 +120,6 @@ export {
   type LogEntry,
   type LogRead,
   parsePosition,
-  WRITE_OUTCOMES,
 } from './operations/results/history.js'
 export {
   decisiveJob,
@@ -169,8 +168,6 @@ export {
   type ActivityPeriod,
   type ActivityPoint,
   type ActivityResult,
-  DATABASE_FILTERS,
-  DATABASE_SORTS,
   type DatabaseFilter,
   type DatabasePage,
   type DatabaseSort,
@@ -183,21 +180,12 @@ export {
 } from './operations/results/usage.js'
 export { DATA_VERSION_PROTOCOL, WATCH_PROTOCOL, type WatchChange } from './operations/results/watch.js'
 export type { BehindResult, SchemaChange, SchemaDiff, SchemaGroup, TableSchema } from './operations/schemas.js'
-export type {
-  InteractResult,
-  JsonForm,
-  OutcomeResult,
-  Statement,
-  StatementResult,
-  WriteResult,
-} from './operations/sql.js'
+export type { InteractResult, OutcomeResult, Statement, StatementResult, WriteResult } from './operations/sql.js'
 export {
   isDataOperation,
   isKeyed,
-  isRepeatable,
   type KeyedOperation,
   mayChange,
-  mayRepeat,
   needsLeader,
   OPERATIONS,
   selects,
@@ -220,15 +208,14 @@ export {
 export { MEMBERS_PROTOCOL, type MemberList, MemberListSchema } from './peers/member-list.js'
 export { RAFT_REPORT_PROTOCOL, type RaftPacket, RaftPacketSchema, type RaftReport } from './peers/raft-reports.js'
 export { DataVersionRequestSchema } from './peers/watch-schema.js'
-export { type Ballot, BallotSchema, compareBallots, compareText, PeerIdSchema, ZERO_BALLOT } from './records/ballot.js'
+export { type Ballot, compareBallots, compareText, PeerIdSchema, ZERO_BALLOT } from './records/ballot.js'
 export type { VectorClock } from './records/clock-schema.js'
 export { AWAITED_LIFE, type FindDatabase, lifeOf, stateOfKeyLife } from './records/database-life.js'
 export { databasesOfKey, hasKeyEnded, idOfKey, recordOfKey } from './records/key-life.js'
-export { type KeyGrant, KeyNameSchema, type KeyRecord, KeyRecordSchema } from './records/key-record.js'
+export { type KeyGrant, type KeyRecord, KeyRecordSchema } from './records/key-record.js'
 export type { ReplicaMove } from './records/placement-records.js'
 export {
   type DatabaseRecord,
-  DatabaseRecordSchema,
   type Decree,
   type MetadataRecord,
   type NodeInfo,
@@ -242,7 +229,7 @@ export {
   type Stamped,
 } from './records/records.js'
 export type { ContentHash } from './records/replica-findings.js'
-export { type Roster, type RosterMember, RosterSchema } from './records/roster-record.js'
+export type { Roster, RosterMember } from './records/roster-record.js'
 export type { SettingEntry, SettingsRecord, SettingValue, SettingValues } from './records/settings-record.js'
 export { SettingValuesSchema } from './records/settings-record.js'
 export type { AuditAction, AuditEntry, AuditLog } from './requests/audit.js'
@@ -255,7 +242,7 @@ export {
   type ResultMeta,
 } from './requests/client-protocol.js'
 export { ClientRequestSchema, JoinRoleSchema } from './requests/client-protocol-schema.js'
-export { type ForwardRequest, ForwardRequestSchema, type Principal, PrincipalSchema } from './requests/forward.js'
+export { type ForwardRequest, ForwardRequestSchema, type Principal } from './requests/forward.js'
 export { importSettingsOf, settingsOfFileName } from './requests/import-settings.js'
 export { commitInSteps } from './requests/open-transactions.js'
 export { checkArgumentCount, checkStatementCount } from './requests/statement-count.js'
@@ -263,7 +250,6 @@ export { isStatementRefusal } from './requests/statement-refusal.js'
 export { streamStopped, tooManyStreams } from './requests/stream-errors.js'
 export { SETTING_NAMES } from './settings/settings.js'
 export type { DatabaseSettings, Settings, SettingsChange, SettingsResult } from './settings/settings-forms.js'
-export { formatMaxSize } from './settings/settings-forms.js'
 export { SETTINGS_CHANGE_FIELDS } from './settings/settings-schema.js'
 export {
   BYTES_PATTERN,
@@ -283,11 +269,9 @@ export {
   isInt64,
   isWhole,
   isWholeReal,
-  type JsonSqlValue,
   normalizeInteger,
   type SqlArgs,
   type SqlArgument,
-  type SqlStatement,
   type SqlValue,
   type TypedArgs,
   toJsonValue,

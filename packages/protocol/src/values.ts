@@ -31,12 +31,6 @@ export type SqlArgs = readonly SqlValue[] | Readonly<Record<string, SqlValue>>
 /** {@link SqlArgs} that may mark numbers as REALs. The arguments of any request may, so read them with `argumentValues` of `@dbcluster/sql`. */
 export type TypedArgs = readonly SqlArgument[] | Readonly<Record<string, SqlArgument>>
 
-/** One statement and its arguments. */
-export interface SqlStatement {
-  readonly sql: string
-  readonly args?: SqlArgs
-}
-
 const INT64_MIN = -(2n ** 63n)
 const INT64_MAX = 2n ** 63n - 1n
 const SAFE_MIN = BigInt(Number.MIN_SAFE_INTEGER)

@@ -38,7 +38,7 @@ export const settingsResult = (record: DatabaseRecord): SettingsResult => ({
 /**
  * Changes the given settings atomically, and waits until the connected nodes have applied the change.
  * The optional `life` is the generation at which the database was created. Pass it to avoid changing a newer database that has reused the name.
- * @throws DbClusterError `INVALID_VALUE`, `UPGRADE_REQUIRED`, and the errors of the coordinator's `changeSettings` request
+ * @throws DbClusterError `INVALID_VALUE`, and the errors of the coordinator's `changeSettings` request
  */
 export const changeSettings = async (
   { coordinator, nowMs }: Pick<AdminComponents, 'coordinator' | 'nowMs'>,

@@ -43,8 +43,8 @@ export const createKey = async (node: KeyComponents, principal: Principal, wante
     })
   }
   checkKeyQuota(node, grant.app, keys)
-  // Old clients compute a key's id from its hash. That gives the wrong id if the key reuses the record of an invalid key.
-  // Therefore only a key with `name` or `life` may reuse a record: old clients set neither.
+  // A client may compute a key's id from its hash, as `createApiKey` does. That gives the wrong id if the key reuses the record of an invalid key.
+  // Therefore only a key with `name` or `life` may reuse a record: such a client sets neither.
   const mayReuse = (grant.name ?? grant.life) !== undefined
   if (!mayReuse && keys.length >= LIMITS.keyRecordsPerApp) throw tooManyRecords(grant.app)
   const free = mayReuse ? freeRecord(node, keys, grant.owner) : undefined

@@ -81,7 +81,7 @@ withMinio('a versioned bucket of MinIO', () => {
   test('keeps nothing of what a purge has deleted', async () => {
     const { store, hidden } = await openBucket()
     const net = await withHistory(store)
-    expect((await net.node().purgeHistory(DATABASE, signal)).segments).toBeGreaterThan(0)
+    expect((await net.node().purge(DATABASE, { signal })).segments).toBeGreaterThan(0)
     expect([await hidden(), await net.restore()]).toMatchObject([[], { content: net.database().contentAt() }])
   })
 
@@ -102,7 +102,7 @@ withMinio('a versioned bucket of MinIO', () => {
         signal,
       )
     await hold('ON')
-    await expect(net.node().purgeHistory(DATABASE, signal)).rejects.toMatchObject({ details: { kept_versions: 1 } })
+    await expect(net.node().purge(DATABASE, { signal })).rejects.toMatchObject({ details: { kept_versions: 1 } })
     expect(await store.list('packs', signal)).not.toContainEqual(expect.objectContaining({ key }))
     await hold('OFF')
     net.nowMs = Date.now() + DAY_MS / 2

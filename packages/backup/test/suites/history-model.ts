@@ -168,7 +168,7 @@ class Play {
 
   async #purge(): Promise<void> {
     this.#purgedAtMs = this.#net.nowMs
-    await this.#net.node(this.#net.database().leader).purgeHistory(DATABASE, signal)
+    await this.#net.node(this.#net.database().leader).purge(DATABASE, { signal })
     this.#expectPurged()
   }
 

@@ -79,7 +79,7 @@ export interface SqlOperations {
     input: OnDatabase & {
       /** The name from the last response. Without it, a new transaction begins. */
       transaction?: TransactionName
-      // Over libp2p, `false` in a later request announces an empty commit: `commitInSteps` needs a mark that earlier releases ignore.
+      // Over libp2p, `false` in a later request announces an empty commit, as `commitInSteps` sends it.
       /** A new transaction keeps others from writing from the start, as BEGIN IMMEDIATE does. */
       immediate?: Flag
       /** Whether foreign keys count in a new transaction. @default true @unlisted */
