@@ -2,5 +2,5 @@ import { defineConfig } from 'tsup'
 import { library } from '../../configs/tooling/tsup.mjs'
 
 export default defineConfig(
-  library(['src/index.ts', 'src/usage/index.ts', 'src/health/index.ts', 'src/capacity/index.ts', 'src/node/index.ts']),
+  library(['src/index.ts', 'src/usage/index.ts', 'src/capacity/index.ts', 'src/node/index.ts']),
 )

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { calculateCapacity } from '../../src/capacity/index.js'
+import { calculateCapacity } from '../../src/capacity/calculate.js'
 import { databasesOn, factsOf, GB, MB, times } from './networks.js'
 
 const summaryOf = (...args: Parameters<typeof factsOf>): string => calculateCapacity(factsOf(...args)).summary

@@ -1,7 +1,8 @@
 import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { calculateCapacity, type PlacedDatabase } from '../../src/capacity/index.js'
+import { calculateCapacity } from '../../src/capacity/calculate.js'
 import { nodeLoss } from '../../src/capacity/node-loss.js'
+import type { PlacedDatabase } from '../../src/capacity/report.js'
 import { factsOf, nameOf } from './networks.js'
 
 // fast-check prints the seed of a failure.

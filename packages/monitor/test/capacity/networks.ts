@@ -1,4 +1,4 @@
-import type { CapacityFacts, CapacityReport, PlacedDatabase } from '../../src/capacity/index.js'
+import type { CapacityFacts, CapacityReport, PlacedDatabase } from '../../src/capacity/report.js'
 
 export const MB = 1_000_000
 export const GB = 1_000 * MB

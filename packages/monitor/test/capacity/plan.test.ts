@@ -1,7 +1,7 @@
 import type { CapacityPlan, CapacityWish } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { calculateCapacity } from '../../src/capacity/index.js'
+import { calculateCapacity } from '../../src/capacity/calculate.js'
 import { factsOf, GB, MB, times } from './networks.js'
 
 const small = (at: number) => ({

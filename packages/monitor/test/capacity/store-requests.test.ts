@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { calculateCapacity } from '../../src/capacity/index.js'
+import { calculateCapacity } from '../../src/capacity/calculate.js'
 import { RequestTrend } from '../../src/capacity/store-requests.js'
 import { factsOf } from './networks.js'
 

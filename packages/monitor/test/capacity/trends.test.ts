@@ -1,5 +1,7 @@
 import { afterEach, expect, jest, test } from '@jest/globals'
-import { AverageSizes, DailyPeak, DiskTrend, memoryUseOf, ProcessorTrend, recent } from '../../src/capacity/index.js'
+import { AverageSizes } from '../../src/capacity/average-sizes.js'
+import { recent } from '../../src/capacity/recent.js'
+import { DailyPeak, DiskTrend, memoryUseOf, ProcessorTrend } from '../../src/capacity/trends.js'
 
 const MINUTE = 60_000
 const sample = (id: string, processorMs: number) => ({

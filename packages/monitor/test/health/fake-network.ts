@@ -1,7 +1,8 @@
 import type { DatabaseRecord, Logger, NodeInfo, NodeRecord, Principal, ReplicaState } from '@dbcluster/protocol'
 import type { Change } from '../../src/health/components.js'
-import { Health, type WebhookBody } from '../../src/health/index.js'
+import { Health } from '../../src/health/health.js'
 import type { RestoreTestsStatus, ScrubVitals, Vitals } from '../../src/health/situation.js'
+import type { WebhookBody } from '../../src/health/webhook.js'
 import { Reports } from '../../src/reports.js'
 
 const ROUND_MS = 2_500

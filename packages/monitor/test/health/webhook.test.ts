@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { Alerts, NOTICES_MAX } from '../../src/health/alerts.js'
-import { postTo, type WebhookBody } from '../../src/health/index.js'
+import { postTo, type WebhookBody } from '../../src/health/webhook.js'
 import { AWAKE, database, FakeNetwork, nodeRecord } from './fake-network.js'
 
 describe('the nodes of a network', () => {

@@ -2,15 +2,13 @@ import type { DatabasePageRequest, DatabaseRecord, Principal, ReplicaState } fro
 import { planStatement } from '@dbcluster/sql'
 import { beforeEach, expect, test } from '@jest/globals'
 import { Reports } from '../../src/reports.js'
-import {
-  answerActivity,
-  answerDatabases,
-  answerUsage,
-  type UsageComponents,
-  UsageCounter,
-  UsageLedger,
-} from '../../src/usage/index.js'
+import { answerActivity } from '../../src/usage/answer-activity.js'
+import { answerDatabases } from '../../src/usage/answer-databases.js'
+import { answerUsage } from '../../src/usage/answer-usage.js'
+import type { UsageComponents } from '../../src/usage/components.js'
 import { emptyStatement, emptyTotals } from '../../src/usage/tallies.js'
+import { UsageCounter } from '../../src/usage/usage-counter.js'
+import { UsageLedger } from '../../src/usage/usage-ledger.js'
 
 const PEERS = ['a', 'b', 'c']
 const principal: Principal = { app: 'app', scope: 'read', subject: 'key:k' }
