@@ -49,7 +49,8 @@ export const describeSignUps = (of: () => TestCluster): void =>
         await database.execute("INSERT INTO plans VALUES ('own')")
         await database.changeSettings({ labels: { plan: 'free' } })
 
-        expect((await cluster.http.post('create', { database: 'acme', ...acme })).body).toMatchObject({
+        const again = { database: 'acme', ...acme, settings: { expires_at: '30d' } }
+        expect((await cluster.http.post('create', again)).body).toMatchObject({
           created: false,
         })
         expect(await plansOf('acme')).toEqual([...PLANS, ['own']])
