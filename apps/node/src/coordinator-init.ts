@@ -12,12 +12,12 @@ export const coordinatorInitOf = ({ database, discovery }: NodeConfig) =>
     foreignKeys: database.foreignKeys,
     maxDatabases: database.maxDatabases,
     maxAwake: database.maxAwake,
-    ...(database.wakesAtOnce && { wakesAtOnce: database.wakesAtOnce }),
+    wakesAtOnce: database.wakesAtOnce,
     creationTimeoutMs: database.creationTimeoutMs,
     antiEntropyMs: discovery.antiEntropyIntervalMs,
     healthCheckIntervalMs: discovery.healthCheckIntervalMs,
     replacementGraceMs: database.replacementGraceMs,
-    ...(database.zoneGraceMs !== undefined && { zoneGraceMs: database.zoneGraceMs }),
+    zoneGraceMs: database.zoneGraceMs,
     replacementsAtOnce: database.replacementsAtOnce,
     balance: database.balance,
     balanceIntervalMs: database.balanceIntervalMs,
@@ -29,6 +29,6 @@ export const coordinatorInitOf = ({ database, discovery }: NodeConfig) =>
  * up knows that a network exists, and waits for the others to connect.
  */
 export const isFounder = async ({ node, discovery }: NodeConfig, others: readonly string[]): Promise<boolean> => {
-  const { mayFound = true, founders } = discovery
+  const { mayFound, founders } = discovery
   return (founders.length > 0 || (mayFound && others.length === 0)) && !(await hasStoreAside(metadataOf(node.dataDir)))
 }

@@ -20,7 +20,7 @@ interface Parts {
 
 /** Checks credentials against the configuration, the metadata and the cluster keys. @throws DbClusterError `CONFIG_INVALID` */
 export const openAuthenticator = async (
-  { node, auth: { maxIsolationMs = 0, ...auth } }: NodeConfig,
+  { node, auth: { maxIsolationMs, ...auth } }: NodeConfig,
   { keys, coordinator, network, logger, nowMs, onStop }: Parts,
 ): Promise<Authenticator> => {
   const secretsFor = (purpose: string): readonly Uint8Array[] =>

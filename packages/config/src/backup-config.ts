@@ -27,7 +27,7 @@ export interface BackupConfig {
   readonly keepMs: number
   /** How often new writes are stored and merged, and how long they are kept: at most `keepMs`. Absent: there is no history. */
   readonly history?:
-    | { readonly intervalMs: number; readonly mergeIntervalMs?: number; readonly keepMs: number }
+    | { readonly intervalMs: number; readonly mergeIntervalMs: number; readonly keepMs: number }
     | undefined
   /** The scheduled tests of restores. Absent: there are none. @internal */
   readonly tests?: { readonly intervalMs: number; readonly requestsMax: number } | undefined

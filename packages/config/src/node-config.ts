@@ -72,23 +72,23 @@ export interface NodeConfig {
     readonly maxDatabases: number
     readonly maxAwake: number
     /** @internal */
-    readonly wakesAtOnce?: number
+    readonly wakesAtOnce: number
     readonly httpPorts: PortRange
     readonly raftPorts: PortRange
     readonly foreignKeys: boolean
     readonly creationTimeoutMs: number
     readonly replacementGraceMs: number
     /** @internal */
-    readonly zoneGraceMs?: number
+    readonly zoneGraceMs: number
     readonly replacementsAtOnce: number
     readonly balance: boolean
     readonly balanceIntervalMs: number
     /** @internal */
-    readonly followLoadAfterMs?: number
+    readonly followLoadAfterMs: number
     /** @internal */
     readonly pageLogs?: { readonly maxBytes: number; readonly retentionMs: number }
     /** @internal */
-    readonly scrubIntervalMs?: number
+    readonly scrubIntervalMs: number
     readonly quarantineRetentionMs: number
   }
   readonly discovery: {
@@ -96,8 +96,8 @@ export interface NodeConfig {
     readonly founders: readonly Founder[]
     /** Without placeholders. */
     readonly bootstrapPeers: readonly string[]
-    /** Whether the node founds a network alone if it has neither peers nor data. @default true */
-    readonly mayFound?: boolean
+    /** Whether the node founds a network alone if it has neither peers nor data. */
+    readonly mayFound: boolean
     readonly discoveryIntervalMs: number
     readonly healthCheckIntervalMs: number
     readonly antiEntropyIntervalMs: number
@@ -114,8 +114,7 @@ export interface NodeConfig {
     readonly path: string | undefined
     readonly allowEmbedded: boolean
     readonly timing: Timing
-    /** @default true */
-    readonly quiet?: boolean
+    readonly quiet: boolean
   }
   /** Bounds of one request of an application. */
   readonly sql: {
@@ -125,14 +124,14 @@ export interface NodeConfig {
     readonly resultRowsMax: number
     readonly resultBytesMax: number
     /** @internal */
-    readonly readBudgetMs?: number
+    readonly readBudgetMs: number
   }
   readonly auth: {
     readonly apiKeys: readonly ApiKeyConfig[]
     readonly jwt: readonly JwtConfig[]
     readonly clockToleranceMs: number
     /** 0: no limit. @internal */
-    readonly maxIsolationMs?: number
+    readonly maxIsolationMs: number
   }
   /** 0 stands for any number. */
   readonly limits: {

@@ -25,10 +25,10 @@ export interface SocketSessionComponents {
   /** @throws DbClusterError when the credential is worth nothing */
   readonly verify: (credential: string | undefined) => Promise<void>
   readonly send: (message: string) => void
-  /** Closes the socket after a refused `hello`. @default it stays open, and its messages are ignored */
-  readonly onRefused?: () => void
-  /** Counts rows that wait for the client, beside the socket's own budget. @default nothing else counts them */
-  readonly hold?: Hold
+  /** Closes the socket after a refused `hello`. */
+  readonly onRefused: () => void
+  /** Counts rows that wait for the client, beside the socket's own budget. */
+  readonly hold: Hold
 }
 
 interface OpenStream {
@@ -109,7 +109,7 @@ export class SocketSession {
       // Clients read nothing after this error, and must learn the outcome of their earlier writes.
       await Promise.allSettled(this.#unanswered)
       this.#send({ type: 'hello_error', error: writeError(toDbClusterError(error)) })
-      this.#components.onRefused?.()
+      this.#components.onRefused()
       await this.close()
       return false
     }

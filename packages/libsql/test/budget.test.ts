@@ -1,7 +1,7 @@
 import { createSqlPlanner } from '@dbcluster/sql'
 import { expect, test } from '@jest/globals'
 import { answerPipeline, readPipeline, SocketSession, SqlStream } from '../src/index.js'
-import { SqliteExecutor } from './support/sqlite-executor.js'
+import { OPEN_SOCKET, SqliteExecutor } from './support/sqlite-executor.js'
 
 const planner = createSqlPlanner()
 const LARGE = { sql: 'SELECT zeroblob(10000000)' }
@@ -28,7 +28,7 @@ const openSocket = () => {
     {
       planner,
       executorFor: () => executor,
-      verify: async () => undefined,
+      ...OPEN_SOCKET,
       send: (text) => {
         const { request_id: id, error } = JSON.parse(text)
         codes.set(id, error?.code ?? 'ok')

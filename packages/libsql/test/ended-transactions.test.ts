@@ -2,7 +2,7 @@ import { DbClusterError } from '@dbcluster/protocol'
 import { createSqlPlanner } from '@dbcluster/sql'
 import { beforeEach, expect, test } from '@jest/globals'
 import { answerPipeline, readBaton, readPipeline, SocketSession, SqlStream } from '../src/index.js'
-import { SqliteExecutor } from './support/sqlite-executor.js'
+import { OPEN_SOCKET, SqliteExecutor } from './support/sqlite-executor.js'
 
 const planner = createSqlPlanner()
 const BUSY = new DbClusterError('SQLITE_BUSY', 'database is locked')
@@ -117,7 +117,7 @@ test('a refused statement between BEGIN and COMMIT does not hide what the batch 
 })
 
 test('a stream of a socket cannot be opened again in the middle of its transaction', async () => {
-  const components = { planner, executorFor: () => executor, verify: async () => undefined, send: () => undefined }
+  const components = { planner, executorFor: () => executor, ...OPEN_SOCKET, send: () => undefined }
   const session = new SocketSession(components, 'key')
   const execute = (sql: string) => ({ type: 'execute', stream_id: 1, stmt: { sql } })
   const open = { type: 'open_stream', stream_id: 1 }

@@ -2,7 +2,7 @@ import { DbClusterError } from '@dbcluster/protocol'
 import { createSqlPlanner } from '@dbcluster/sql'
 import { beforeEach, describe, expect, test } from '@jest/globals'
 import { answerPipeline, readBaton, readPipeline, SocketSession, SqlStream } from '../src/index.js'
-import { SqliteExecutor } from './support/sqlite-executor.js'
+import { OPEN_SOCKET, SqliteExecutor } from './support/sqlite-executor.js'
 
 interface Result {
   readonly cols?: readonly { readonly name: string }[]
@@ -38,7 +38,7 @@ const overSocket = async (): Promise<Send> => {
   const keep = (message: string): void => {
     last = message
   }
-  const session = new SocketSession({ planner, executorFor: () => executor, verify: async () => {}, send: keep }, 'key')
+  const session = new SocketSession({ planner, executorFor: () => executor, ...OPEN_SOCKET, send: keep }, 'key')
   const send: Send = async (request) => {
     await session.receive(JSON.stringify({ type: 'request', request_id: 1, request: { stream_id: 1, ...request } }))
     return JSON.parse(last)

@@ -96,3 +96,6 @@ export class SqliteExecutor implements Executor {
     return outcomes
   }
 }
+
+/** The collaborators of a socket that accepts every credential, and counts nothing. */
+export const OPEN_SOCKET = { verify: async () => undefined, onRefused: () => undefined, hold: () => () => undefined }

@@ -44,7 +44,7 @@ const readMembership = async ({ node, network, discovery }: NodeConfig, logger: 
   const isNew = identity === undefined && !existsSync(networkKeyFile) && !existsSync(clusterKeyFile)
   const { mayFound } = discovery
   const hasSecret = (network.secret ?? network.secretFile) !== undefined
-  if (isNew && !hasSecret && others.length === 0 && mayFound !== false) return { others, keys: undefined }
+  if (isNew && !hasSecret && others.length === 0 && mayFound) return { others, keys: undefined }
   const source = { ...network, networkKeyFile, mayFound, hasFounders: discovery.founders.length > 0 }
   return { others, keys: await readNetworkKeys({ ...source, bootstrapPeers: others, firstStart: false, logger }) }
 }
