@@ -190,7 +190,8 @@ test.each([
   const eraser = new Eraser({
     coordinator: { ...coordinator, nodes, records: () => [], onChanged: () => () => undefined },
     ...{ network, remains, backups: undefined, jobs: { erase: async () => undefined } },
-    ...{ peerId: HERE, logger: silentLogger },
+    ...{ peerId: HERE, logger: silentLogger, pageLogs: { settle: async () => undefined } },
+    removedReplicas: { list: async () => [], verify: async () => true, isSound: async () => true },
   })
   try {
     eraser.start()

@@ -7,87 +7,45 @@ export { needsApostrophe } from './encoding/spreadsheet.js'
 export type { ErrorCode } from './error-codes.js'
 export { DbClusterError, type ErrorBody, fromErrorBody, isDbClusterError } from './errors.js'
 export { writeJson } from './json.js'
-export { FIRST_LEVEL, OLDEST_LEVEL } from './levels.js'
+export { OLDEST_LEVEL } from './levels.js'
 export { LIMITS } from './limits.js'
 export type { Logger } from './logger.js'
 export { checkAppName, checkDatabaseName } from './names.js'
-export type { BackupListRequest, RestorePreview } from './operations/backups.js'
+export type { BackupListRequest } from './operations/backups.js'
 export type { Consistency } from './operations/consistency.js'
-export type { DeleteResult, MoveRequest, SignUp } from './operations/databases.js'
-export type { Operation, OperationName, OperationResults, OperationsWith } from './operations/declaration.js'
+export type { MoveRequest } from './operations/databases.js'
+export type { Operation, OperationName, OperationResults } from './operations/declaration.js'
 export { type FieldForm, type FieldTable, levelFor, OPERATION_FIELDS } from './operations/field-traits.js'
 export type { ExportFormat, ImportSettings } from './operations/files.js'
 export type { JobFilter } from './operations/jobs.js'
-export type { KeyInfo, Scope, TokenInfo, WhoamiResult } from './operations/keys.js'
+export type { Scope } from './operations/keys.js'
 export type { CapacityWish, DatabasePageRequest } from './operations/monitor.js'
-export type { BackupInfo, BackupSummary } from './operations/results/backup-info.js'
 export {
   type CapacityBasis,
   type CapacityPlan,
   type CapacityResult,
-  type Headroom,
   type NodeCapacity,
   RESOURCES,
   type Resource,
   type ResourceUse,
   type StoreRequests,
 } from './operations/results/capacity.js'
-export type {
-  DatabaseStatus,
-  DatabaseStatusResult,
-  ReplicaStatus,
-} from './operations/results/database-status.js'
-export type { ErasureReport } from './operations/results/erasure.js'
-export { type HistoryEntry, type HistoryGap, type HistoryPage, parsePosition } from './operations/results/history.js'
-export {
-  decisiveJob,
-  isJobActive,
-  isJobFailure,
-  type JobInfo,
-  type JobKind,
-  type JobList,
-} from './operations/results/jobs.js'
-export {
-  eachPage,
-  isPattern,
-  type ListFilters,
-  type ListRequest,
-  type Paged,
-  selectionOf,
-} from './operations/results/lists.js'
-export type { NodeStatus } from './operations/results/network-status.js'
-export type { NetworkEvent, NodeReplicas, OverviewResult, Problem, ReplicaMap } from './operations/results/overview.js'
-export type { MoveStatus, RepairProgress } from './operations/results/placement-status.js'
-export type { Reached } from './operations/results/transfer.js'
-export { type ImportReport, nodeOfTransfer, type TransferStatus } from './operations/results/transfer.js'
+export type { DatabaseStatus } from './operations/results/database-status.js'
+export { parsePosition } from './operations/results/history.js'
+export { decisiveJob, isJobActive, isJobFailure, type JobInfo, type JobKind } from './operations/results/jobs.js'
+export { eachPage, isPattern, type ListFilters, type ListRequest, selectionOf } from './operations/results/lists.js'
+export { nodeOfTransfer } from './operations/results/transfer.js'
 export {
   type ActivityPeriod,
-  type ActivityPoint,
-  type ActivityResult,
   DATABASE_FILTERS,
   DATABASE_SORTS,
-  type DatabaseFilter,
-  type DatabasePage,
   type DatabaseSort,
-  type DatabaseSummary,
   STATEMENT_SORTS,
   type StatementSort,
-  type StatementUsage,
-  type UsageCounts,
-  type UsageResult,
 } from './operations/results/usage.js'
 export { WATCH_PROTOCOL } from './operations/results/watch.js'
-export type { BehindResult, SchemaChange, SchemaDiff, SchemaGroup, TableSchema } from './operations/schemas.js'
 export type { StatementResult, WriteResult } from './operations/sql.js'
-export {
-  isKeyed,
-  isRepeatable,
-  mayChange,
-  mayRepeat,
-  needsLeader,
-  OPERATIONS,
-  timeLimitMs,
-} from './operations/traits.js'
+export { isKeyed, mayChange, mayRepeat, needsLeader, OPERATIONS, timeLimitMs } from './operations/traits.js'
 export { Cancellation, type CancelSignal } from './requests/cancellation.js'
 export {
   CLIENT_PROTOCOL,
@@ -99,14 +57,6 @@ export {
 export { importSettingsOf, settingsOfFileName } from './requests/import-settings.js'
 export { decodeRawResponse, encodeWithBody, isJsonMessage } from './requests/raw-request.js'
 export { isStatementRefusal } from './requests/statement-refusal.js'
-export { type NamedSetting, SETTING_NAMES, SETTING_ROWS } from './settings/settings.js'
-export {
-  effectOf,
-  formatMaxSize,
-  SETTING_KINDS,
-  type Settings,
-  type SettingsChange,
-  type SettingsResult,
-  writtenSetting,
-} from './settings/settings-forms.js'
-export { checkSqlValue, fromJsonValue, hasLoneSurrogate, normalizeInteger, type SqlValue } from './values.js'
+export { type NamedSetting, SETTING_ROWS } from './settings/settings.js'
+export { effectOf, formatMaxSize, SETTING_KINDS, type Settings, writtenSetting } from './settings/settings-forms.js'
+export { checkSqlValue, hasLoneSurrogate, normalizeInteger, type SqlValue } from './values.js'

@@ -12,31 +12,24 @@ import { backoffMs } from '@dbcluster/base'
 import type { Coordinator } from '@dbcluster/coordinator'
 import {
   type DatabaseRecord,
-  encodeMessage,
   finalName,
   type Logger,
   splitInternalName,
   successorName,
   toDbClusterError,
 } from '@dbcluster/protocol'
-import type { QueryNetwork } from '@dbcluster/replica'
 import type { Remains, Remnant } from '@dbcluster/rqlite'
 import type { JobRunner } from '../runner.js'
 import { isErased } from './is-erased.js'
 
 /** The collaborators of an {@link Eraser}. */
-export interface EraserComponents {
-  readonly coordinator: Pick<Coordinator, 'ask' | 'record' | 'records' | 'onChanged'> &
-    Partial<Pick<Coordinator, 'nodes'>>
-  /** Shows which other nodes are up. Without this information, a drained node keeps its quarantined replicas. */
-  readonly network?: QueryNetwork | undefined
-  /** Without it, a drained node keeps all replicas of deleted databases. @internal */
-  readonly quarantine?: OtherCopiesComponents
+export interface EraserComponents extends OtherCopiesComponents {
+  readonly coordinator: Pick<Coordinator, 'ask' | 'record' | 'records' | 'onChanged' | 'nodes' | 'roster'>
   readonly remains: Remains
-  readonly backups: Pick<Backups, 'purge'> | undefined
+  readonly backups: Pick<Backups, 'purge' | 'hasLastCopy'> | undefined
   readonly jobs: Pick<JobRunner, 'erase'>
   /** Deletes the log of pages of a database that has ended. @internal */
-  readonly pageLogs?: { settle(name: string): Promise<void> }
+  readonly pageLogs: { settle(name: string): Promise<void> }
   readonly peerId: string
   readonly logger: Logger
 }
@@ -86,8 +79,7 @@ export class Eraser {
 
   /** Handles a request on `QUARANTINE_PROTOCOL`. Accept it from members only. @internal */
   async answerDrainedNode(payload: Uint8Array): Promise<Uint8Array> {
-    const { quarantine } = this.#components
-    return quarantine === undefined ? encodeMessage([]) : answerQuarantine(quarantine, payload)
+    return answerQuarantine(this.#components, payload)
   }
 
   #onRecord({ name, erasure }: DatabaseRecord): void {
@@ -130,7 +122,7 @@ export class Eraser {
     const { coordinator, remains, backups, jobs, pageLogs, peerId, logger } = this.#components
     const { generation = 0, pending = [] } = coordinator.record(name)?.erasure ?? {}
     await jobs.erase({ ...splitInternalName(name), generation })
-    await pageLogs?.settle(name)
+    await pageLogs.settle(name)
     for (const one of [successorName(name), name]) {
       const present = await remains.present(one)
       if (present !== undefined && this.#isErased(present)) throw new Error(`the directory ${one} is still in use`)
@@ -147,12 +139,12 @@ export class Eraser {
 
   /** If this node is drained, deletes the quarantined replicas that are no longer needed. @returns whether this node is drained */
   async #eraseDrained(): Promise<boolean> {
-    const { coordinator, network, remains, quarantine, peerId, logger } = this.#components
-    const isDue = (): boolean => coordinator.nodes?.().some((one) => one.peerId === peerId && isDrained(one)) === true
-    if (network === undefined || !isDue()) return false
+    const { coordinator, network, remains, peerId, logger } = this.#components
+    const isDue = (): boolean => coordinator.nodes().some((one) => one.peerId === peerId && isDrained(one))
+    if (!isDue()) return false
     const others = new Set([...nodesUp(network)].filter((one) => one !== peerId))
     try {
-      const copied = quarantine === undefined ? new Set<string>() : await copiedElsewhere(quarantine)
+      const copied = await copiedElsewhere(this.#components)
       const count = await remains.erase(
         isDue,
         (one) => judge(one, coordinator.record(one.name), { others, copied }) === 'goes',
