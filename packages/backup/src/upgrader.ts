@@ -18,7 +18,6 @@ import { createChecker } from '@dbcluster/protocol'
 import { Type } from '@sinclair/typebox'
 import { type BackupName, recordKeyOf } from './catalog/backup-name.js'
 import { ANY_POSITION, type BackupRecord, BackupRecordSchema } from './catalog/backup-record.js'
-import type { Backup } from './catalog/listing.js'
 import {
   digestOfContent,
   type NetworkContent,
@@ -52,7 +51,10 @@ export const upgradeRecord = (
 }
 
 /** Gives an empty backup the note that it lacks, because only the record says that its generation had no table. */
-export const upgradeBackup = async (backup: Backup, read: () => Promise<BackupRecord | undefined>): Promise<Backup> => {
+export const upgradeBackup = async <B extends BackupName & { readonly storedBytes: number; readonly note?: unknown }>(
+  backup: B,
+  read: () => Promise<BackupRecord | undefined>,
+): Promise<B> => {
   if (backup.note !== undefined || backup.storedBytes > EMPTY_MAX_BYTES) return backup
   return (await read())?.schema_version === 0
     ? { ...backup, note: { beganAtMs: backup.takenAtMs, isEmpty: true } }
@@ -84,7 +86,7 @@ export const upgradeNetworkRecord = (
 /** The entry of `replaced` for the database of a backup, or 0. An old record knows each generation that had a backup before it. */
 export const replacedGeneration = (
   { content: { replaced }, takenAtMs }: { readonly content: NetworkContent; readonly takenAtMs: number },
-  backup: Backup,
+  backup: BackupName,
 ): number => {
   if (replaced !== undefined) return replaced[backup.database] ?? 0
   return takenAtMs > backup.takenAtMs ? backup.generation : 0
