@@ -981,6 +981,9 @@ importers:
       jschardet:
         specifier: 'catalog:'
         version: 4.1.0
+      lru-cache:
+        specifier: 'catalog:'
+        version: 11.2.2
     devDependencies:
       '@dbcluster/base':
         specifier: workspace:*
@@ -1459,9 +1462,6 @@ importers:
       '@dbcluster/sql':
         specifier: workspace:*
         version: link:../sql
-      p-limit:
-        specifier: 'catalog:'
-        version: 7.3.3
     devDependencies:
       '@jest/globals':
         specifier: 'catalog:'
@@ -2105,6 +2105,9 @@ importers:
       '@dbcluster/protocol':
         specifier: workspace:*
         version: link:../protocol
+      lru-cache:
+        specifier: 'catalog:'
+        version: 11.2.2
       winston:
         specifier: 'catalog:'
         version: 3.19.0

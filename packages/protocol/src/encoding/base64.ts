@@ -1,3 +1,5 @@
+// No library is used: `@exodus/bytes`, the fastest strict one, takes twice as long to decode large blobs, and adds 3 KB to the SDK.
+
 /** What we use of Node's Buffer. It is 10 to 50 times as fast as the functions that browsers have too. */
 interface NodeBuffer {
   from(text: string, encoding: 'base64'): Uint8Array
