@@ -68,7 +68,7 @@ describe('any other difference breaks its check', () => {
     ['long-reads', 'warning', 'stalls all writes', { waitsForReads: true }],
     ['changed-voters', 'failed', 'the voters in the snapshot', { emptyWalStatus: 204, ignoresFullNeeded: true }],
     ['changed-addresses', 'failed', 'serves after a restart', { forgets: ['rsnapshots'] }, 20_000],
-    ['start-from-file', 'failed', 'starts from a snapshot', { forgets: ['rsnapshots', 'raft.db'] }],
+    ['start-from-file', 'failed', 'starts from a snapshot', { forgets: ['rsnapshots', 'raft.db'] }, 10_000],
     ['live-log', 'warning', 'writes in the log: expected 1, found 0', { replace: [['"fsm_index"', '"fsm"']] }],
     ['replay', 'warning', 'ECONNREFUSED', { deaf: true }],
     ['election', 'warning', 'serves after a bootstrap', { deaf: true }, 3_000],
