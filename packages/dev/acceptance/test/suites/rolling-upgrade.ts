@@ -238,7 +238,9 @@ export const manage = async (client: Client, name: string): Promise<void> => {
   await database.changeSettings({ protected: true })
   await expect(client.databases.delete(name)).rejects.toMatchObject({ code: 'DATABASE_PROTECTED' })
   await database.changeSettings({ protected: false })
-  await client.backups.restore(name, { replace: true, at: backup?.takenAt })
+  // The SDKs of the oldest releases have only snake case.
+  const at = backup?.takenAt ?? (backup as { taken_at?: string } | undefined)?.taken_at
+  await client.backups.restore(name, { replace: true, at })
   expect(await rowsOf(client, name)).toEqual([1, 2])
   expect(await rowsOf(client, branch)).toEqual([1, 2, 3])
   for (const one of [name, branch]) await client.databases.delete(one)
