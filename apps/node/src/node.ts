@@ -202,7 +202,6 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     },
   )
   const load = new MachineLoad(LOAD_PERIOD_MS)
-  const { pageLogs } = config.database
   const query: QueryService = new QueryService({
     coordinator,
     network,
@@ -220,7 +219,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     leaseMemory,
     rawForms: RAW_FORMS,
     countTraffic: metrics.traffic,
-    ...(pageLogs && { sync: { ...pageLogs, count: metrics.watchSync(() => query.pageLogs.totals) } }),
+    sync: { ...config.database.pageLogs, count: metrics.watchSync(() => query.pageLogs.totals) },
     isMachineBusy: () => load.state === 'busy',
     backups,
     keepsHistory,

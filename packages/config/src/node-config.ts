@@ -86,7 +86,7 @@ export interface NodeConfig {
     /** @internal */
     readonly followLoadAfterMs: number
     /** @internal */
-    readonly pageLogs?: { readonly maxBytes: number; readonly retentionMs: number }
+    readonly pageLogs: { readonly maxBytes: number; readonly retentionMs: number }
     /** @internal */
     readonly scrubIntervalMs: number
     readonly quarantineRetentionMs: number

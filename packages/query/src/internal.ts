@@ -1,5 +1,5 @@
 // Names that only dbcluster's own packages use. Any release may change them.
 
 export { RestoreTests } from '@dbcluster/jobs'
-export { type LongWayReason, type ReadNowComponents, readNow } from './server/read-now.js'
+export { type ReadNowComponents, readNow } from './server/read-now.js'
 export { PAGE_LOGS_FOLDER } from './sync/page-logs.js'

@@ -18,7 +18,7 @@ import { SLEEPERS_PROTOCOL } from '@dbcluster/protocol/internal'
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
 import { QueryService } from '../src/index.js'
-import { CREDENTIAL, createWorld, recordOf, testReader } from './support/world.js'
+import { CREDENTIAL, createWorld, readerWithViews, recordOf, testReader } from './support/world.js'
 
 const NODES = ['A', 'B', 'C']
 const directory = mkdtempSync(join(tmpdir(), 'dbcluster-across-'))
@@ -85,7 +85,7 @@ const startNode = (peerId: string): Node => {
       ...components.authenticator,
       authenticate: async () => ({ app: 'app', scope: 'read', subject: 's', ...principal }),
     },
-    reader: { ...components.reader, read, applicationId: (file) => testReader().applicationId(file) },
+    reader: readerWithViews(() => true, { read }),
     replicas: {
       ...components.replicas,
       file: (name) => replicas.get(name)?.path ?? '',

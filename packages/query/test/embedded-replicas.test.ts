@@ -57,7 +57,10 @@ const startNode = (maxBytes = 1024 * MIB, own = mkdtempSync(join(scratch, 'node-
     nowMs: () => nowMs,
     optional: { sync: { maxBytes, retentionMs: HOUR_MS, count }, transfersDirectory: directory, backups },
   })
-  const ask = async ({ name, claim }: CallerRequest<'confirmSync'>) => {
+  const { ask: others } = world.components.coordinator
+  const ask = async (request: CallerRequest) => {
+    if (request.kind !== 'confirmSync') return others(request)
+    const { name, claim } = request
     const known = world.records.get(name)?.sync
     const generation = Math.max(known?.generation ?? 98, ...(claim?.marks ?? []).map((mark) => mark.generation)) + 2
     const claimed = claim && { lineage: 0, life: 1, first: 100, generation, source: { peerId: HERE, log: claim.log } }

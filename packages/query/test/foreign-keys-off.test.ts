@@ -32,7 +32,7 @@ test.each(READS)('%s gives 0, in the node and under a lease', async (sql) => {
   const read = { operation: query(sql), released: new AbortController().signal, startedMs: 0, time }
   const answer = lease && (await leasedRead({ ...world.components, reader: testReader() }, { lease, ...read }))
   time.deadline.end()
-  expect(answer?.result).toEqual(ZERO)
+  expect(answer).toHaveProperty('result', ZERO)
 })
 
 test.each(['batch', 'transaction', 'interact'] as const)('so it does among reads and writes: %s', async (op) => {

@@ -28,7 +28,7 @@ const RAW = { form: 'libsql', body: 'SELECT a FROM t' } as const
 const ABOUT = { credential: CREDENTIAL, requestId: 'r', timeoutMs: 5_000 }
 
 /** The leader has just written 2, and the follower's file still has 1. */
-const afterWrite = async (formsOf = (_peerId: string): RawForms | undefined => FORMS) => {
+const afterWrite = async (formsOf = (_peerId: string): RawForms => FORMS) => {
   const counted: unknown[] = []
   const optional = (peerId: string) => ({
     rawForms: formsOf(peerId),
@@ -69,12 +69,6 @@ describe('a read that a follower forwards as it came', () => {
     expect(countRequest.mock.calls).toEqual([['follower', 1]])
   })
 
-  test('is repeated as an operation if the other node reads no bodies', async () => {
-    const { readRaw, sent } = await afterWrite((peerId) => (peerId === 'leader' ? undefined : FORMS))
-    expect(await readRaw()).toMatchObject({ result: { rows: [[2]] }, meta: { attempts: 2 } })
-    expect(sent().map((message) => message.includes('\n'))).toEqual([true, false])
-  })
-
   test.each<[string, (nodes: Nodes) => unknown]>([
     [
       'is cut off, so that another node may have written',
@@ -112,7 +106,10 @@ describe('a write that a follower forwards as it came', () => {
   })
 
   test('is repeated as an operation if the other node has applied nothing', async () => {
-    const nodes = await afterWrite((peerId) => (peerId === 'leader' ? undefined : FORMS))
+    const read = (): never => {
+      throw new DbClusterError('NOT_REPLICA', 'the replica has gone')
+    }
+    const nodes = await afterWrite((peerId) => (peerId === 'leader' ? { ...FORMS, libsql: { ...FORM, read } } : FORMS))
     expect(await writeRaw(nodes)).toMatchObject({ result: { rowsAffected: 1 }, meta: { attempts: 2 } })
     expect(nodes.files.leader).toBe(3)
   })

@@ -249,8 +249,8 @@ test('a serving process leaves a refused read to the node', async () => {
       { reader: testReader(), planner: world.components.planner },
       { operation: query(sql), lease, released: { aborted: false }, startedMs: 0, time },
     )
-  expect(await read('SELECT id FROM note WHERE rowid = 1')).toBeDefined()
-  expect(await read('SELECT v FROM secret WHERE rowid = 1')).toBeUndefined()
+  expect(await read('SELECT id FROM note WHERE rowid = 1')).toHaveProperty('result')
+  expect(await read('SELECT v FROM secret WHERE rowid = 1')).toBe('refused')
   time.deadline.end()
 })
 

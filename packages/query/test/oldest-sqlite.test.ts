@@ -1,6 +1,6 @@
 import { createSqlPlanner } from '@dbcluster/sql'
 import { expect, test } from '@jest/globals'
-import type { NodeComponents } from '../src/server/components.js'
+import type { QueryComponents } from '../src/server/components.js'
 import { plannerOfNetwork } from '../src/server/planner-of-network.js'
 
 const planWith = (versions: Readonly<Record<string, string | undefined>>, members: readonly string[]) => () => {
@@ -12,7 +12,7 @@ const planWith = (versions: Readonly<Record<string, string | undefined>>, member
         info: { value: { sqliteVersion, rqliteVersion: '8' } },
       })),
   }
-  const components = { planner: createSqlPlanner(), coordinator } as unknown as NodeComponents
+  const components = { planner: createSqlPlanner(), coordinator } as unknown as QueryComponents
   return plannerOfNetwork(components).plan('INSERT INTO t VALUES (concat_ws(?, 1, 2))')
 }
 

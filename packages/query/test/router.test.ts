@@ -11,10 +11,19 @@ import {
   type ForwardRequest,
   type Operation,
 } from '@dbcluster/protocol'
-import type { Caller, DatabaseFile } from '@dbcluster/reader'
+import type { Abortable, DatabaseFile } from '@dbcluster/reader'
 import type { HostedReplica, RaftView, RqliteClient, RqliteResult } from '@dbcluster/rqlite'
 import { afterEach, describe, expect, jest, test } from '@jest/globals'
-import { type Answer, CREDENTIAL, createWorld, HERE, raftIdOf, recordOf, type WorldInit } from './support/world.js'
+import {
+  type Answer,
+  CREDENTIAL,
+  createWorld,
+  HERE,
+  raftIdOf,
+  readerWithViews,
+  recordOf,
+  type WorldInit,
+} from './support/world.js'
 
 const NODES = ['nodeA', 'nodeB', HERE]
 const database = 'users'
@@ -40,13 +49,13 @@ interface FakeReplica {
 
 /** What reading each file does. */
 const files = new Map<string, (signal: AbortSignal) => Promise<JsonRows>>()
-const reader = {
+const reader = readerWithViews(() => false, {
   schemaVersion: () => 1,
-  copy: async () => undefined,
+  readNow: () => 'statement',
   readTogether: () => Promise.reject(new Error('these tests send one read at a time')),
-  read: ({ file }: { readonly file: DatabaseFile }, { signal }: Caller): Promise<JsonRows> =>
+  read: ({ file }: { readonly file: DatabaseFile }, { signal }: Abortable): Promise<JsonRows> =>
     files.get(file.path)?.(signal) ?? Promise.reject(new Error(`no replica has ${file.path}`)),
-}
+})
 
 /** A local replica that says what it is told to; counts how often it was asked. */
 const fakeReplica = (fake: FakeReplica): HostedReplica & { readonly calls: string[] } => {

@@ -112,11 +112,6 @@ export class Connection {
     if (this.#database.isTransaction) this.#end.run()
   }
 
-  /** @deprecated Always false, because this connection cannot end a statement. Use `FileReader.readCheap`. */
-  isCheap(_statement: ReadStatement, _limits: ResultLimits): boolean {
-    return false
-  }
-
   /** @throws ReadFailure `sqlite`, `rows`, `bytes`, `unsupported`, `moved` */
   read(statement: ReadStatement, limits: ResultLimits): JsonRows {
     const bound = boundArguments(statement)

@@ -3,18 +3,17 @@ import type { JsonRows } from '@dbcluster/protocol'
 import type { ValueFormat } from '@dbcluster/protocol/internal'
 import { isOlder } from '@dbcluster/sql'
 import { readOnce } from './connection.js'
-import { openTrial, type Trial } from './deprecated-copy.js'
 import { DEFAULT_BUDGET_MS } from './inline/budget.js'
 import { schemaVersionOf } from './inline/inline-connection.js'
 import { type InlineJob, InlineReads } from './inline/inline-reads.js'
 import type { MoveReason } from './inline/moves.js'
-import { Turns } from './inline/turns.js'
+import { TurnBudget } from './inline/turn-budget.js'
 import { PageChecks } from './page-checks.js'
 import { ReaderPool, type ReaderPoolInit } from './process/reader-pool.js'
 import { ReadFailure } from './read-failure.js'
 import type { RewriteJob, RewriteOutcome } from './rewrite-job.js'
 import type { Times } from './times.js'
-import type { Caller, DatabaseFile, ReadJob, ReadOutcome, ReadStatement, ReadsJob } from './types.js'
+import type { Abortable, DatabaseFile, ReadJob, ReadOutcome, ReadStatement, ReadsJob } from './types.js'
 import { PrivateViews } from './views/private-views.js'
 
 /** Of a table of the node that is read in this process. */
@@ -27,7 +26,7 @@ export class FileReader {
   readonly #budgetMs: number
   readonly #needsRealTexts: boolean
   readonly #inline = new InlineReads()
-  readonly #turns = new Turns()
+  readonly #turn = new TurnBudget()
   readonly #pages = new PageChecks()
   readonly #pool: ReaderPool
 
@@ -44,14 +43,14 @@ export class FileReader {
    * @internal
    */
   readNow(job: ReadJob, times?: Times, format?: ValueFormat): JsonRows | MoveReason | 'busy' {
-    return this.#turns.hasTime ? this.#readOne(this.#forWriter(job), times, format) : 'busy'
+    return this.#turn.hasTime ? this.#readOne(this.#forWriter(job), times, format) : 'busy'
   }
 
   /** @throws ReadFailure `sqlite`, `rows`, `bytes`, `unsupported`, `moved`; the reason of the caller's signal when it is aborted */
-  read(given: ReadJob, caller: Caller, times?: Times): Promise<JsonRows> {
+  read(given: ReadJob, caller: Abortable, times?: Times): Promise<JsonRows> {
     const job = this.#forWriter(given)
     if (job.file.isReadOnce === true) return this.#pool.read(job, caller.signal, times)
-    return this.#turns.run(job.file.path, async () => {
+    return this.#turn.run(job.file.path, async () => {
       const rows = this.#readOne(job, times)
       if (typeof rows !== 'string') return rows
       const result = await this.#pool.read(job, caller.signal, times)
@@ -64,9 +63,9 @@ export class FileReader {
    * Runs several reads in one read transaction. Up to 32 begin in this process, and share one budget.
    * @throws ReadFailure as {@link FileReader.read} does, except `sqlite`: that is the outcome of its statement
    */
-  readTogether(given: ReadsJob, caller: Caller, times?: Times): Promise<readonly ReadOutcome[]> {
+  readTogether(given: ReadsJob, caller: Abortable, times?: Times): Promise<readonly ReadOutcome[]> {
     const job = this.#needsRealTexts ? given : { ...given, statements: given.statements.map(withOwnTexts) }
-    return this.#turns.run(job.file.path, async () => {
+    return this.#turn.run(job.file.path, async () => {
       const results = this.#readHere({ budgetMs: this.#budgetMs, times, ...job })
       if (typeof results !== 'string') return results
       const outcomes = await this.#pool.read(job, caller.signal, times)
@@ -76,16 +75,8 @@ export class FileReader {
   }
 
   /** Lets a reader process rewrite a long statement. @throws ReadFailure `killed`, `unavailable`; the reason of the caller's signal @internal */
-  rewrite(job: RewriteJob, caller: Caller): Promise<RewriteOutcome> {
+  rewrite(job: RewriteJob, caller: Abortable): Promise<RewriteOutcome> {
     return this.#pool.read(job, caller.signal)
-  }
-
-  /** The rows of a read that ends in this process; undefined for any other read. @throws ReadFailure `moved` */
-  readCheap(job: ReadJob, times?: Times): Promise<JsonRows | undefined> {
-    return this.#turns.run(job.file.path, async () => {
-      const rows = this.#readOne(job, times)
-      return typeof rows === 'string' ? undefined : rows
-    })
   }
 
   /** Changes with each change of the schema. @throws ReadFailure `moved` */
@@ -118,23 +109,15 @@ export class FileReader {
 
   /** Closes the file, as rqlited requires before it stops. Reads in progress fail with `moved`. */
   release(path: string): Promise<void> {
-    this.#turns.release(path)
+    this.#turn.release(path)
     this.#inline.files.release(path)
     this.views.release(path)
     return this.#pool.release(path)
   }
 
-  /**
-   * @deprecated Use `views.open`.
-   * @returns undefined where that is not possible at the moment
-   */
-  copy(path: string, foreignKeys: boolean): Promise<Trial | undefined> {
-    return openTrial(this.views, path, foreignKeys)
-  }
-
   /** Closes all files and ends all processes. */
   async close(): Promise<void> {
-    this.#turns.release()
+    this.#turn.release()
     this.#inline.files.closeAll()
     await Promise.all([this.views.close(), this.#pool.close()])
   }
@@ -158,7 +141,7 @@ export class FileReader {
   #readHere(job: InlineJob): readonly JsonRows[] | MoveReason {
     const startedMs = performance.now()
     const results = this.#inline.read(job)
-    this.#turns.use(performance.now() - startedMs)
+    this.#turn.use(performance.now() - startedMs)
     return results
   }
 }

@@ -36,8 +36,8 @@ export interface ReadStatement {
   readonly describesOnly?: boolean
 }
 
-/** The caller of a read. `signal` is accessed only when the read goes to a reader process. */
-export interface Caller {
+/** Ends a read early. `signal` is accessed only when the read goes to a reader process. */
+export interface Abortable {
   readonly signal: AbortSignal
 }
 

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals'
 import { Connection, FileReader, type ReadStatement } from '../src/index.js'
 import { InlineReads } from '../src/inline/inline-reads.js'
 import { Moves } from '../src/inline/moves.js'
-import { Turns } from '../src/inline/turns.js'
+import { TurnBudget } from '../src/inline/turn-budget.js'
 import { readerProgram } from './support/reader-program.js'
 import { WrittenFile } from './support/written-file.js'
 
@@ -268,7 +268,7 @@ it('a text that keeps moving is tried ever more seldom, and at once after an ans
 })
 
 it('reads beyond the time of a turn wait for later turns, and fail when their file is released', async () => {
-  const [turns, order] = [new Turns(), [] as string[]]
+  const [turns, order] = [new TurnBudget(), [] as string[]]
   const run = (path: string): Promise<unknown> =>
     turns.run(path, async () => {
       turns.use(5)

@@ -1,17 +1,18 @@
 import type { NetworkTime } from '@dbcluster/base'
 import type { Coordinator } from '@dbcluster/coordinator'
 import type { Copies } from '@dbcluster/copies'
-import type { Caller, DatabaseFile, FileReader, ReadOutcome, ReadsJob } from '@dbcluster/reader'
-import type { ReplicaHost, ReplicaHostWithLogs } from '@dbcluster/rqlite'
+import type { CancelSignal } from '@dbcluster/protocol'
+import type { FileReader } from '@dbcluster/reader'
+import type { ReplicaHostWithLogs } from '@dbcluster/rqlite'
 import type { SqlPlanner } from '@dbcluster/sql'
 import type { QueryGates } from './gates.js'
 import type { StandingLeases, StandingLeasesComponents } from './leases/standing-leases.js'
 
 /** The replicas that this node hosts. */
-export type LocalReplicas = Pick<ReplicaHost, 'get' | 'file' | 'stopRecord' | 'readFile' | 'seeds'> & {
-  /** @default no file is verified @internal */
-  readonly integrity?: ReplicaHostWithLogs['integrity']
-}
+export type LocalReplicas = Pick<
+  ReplicaHostWithLogs,
+  'get' | 'file' | 'stopRecord' | 'readFile' | 'seeds' | 'integrity'
+>
 
 /** The network functions that a node uses to serve queries. */
 export interface QueryNetwork {
@@ -21,16 +22,14 @@ export interface QueryNetwork {
     protocol: string,
     payload: Uint8Array,
     options?: {
-      readonly signal?: AbortSignal
+      readonly signal?: CancelSignal
       readonly timeoutMs?: number
       readonly onSilent?: () => void
       readonly requestsMax?: number
     },
   ): Promise<Uint8Array>
-  /** Whether `request` needs only a `CancelSignal`, which is much cheaper than an `AbortSignal`. @internal */
-  readonly takesCancelSignal?: boolean | undefined
-  /** Sends a message that gets no response. {@link StandingLeases} needs this method. */
-  notify?(peerId: string, protocol: string, payload: Uint8Array): void
+  /** Sends a message that gets no response. */
+  notify(peerId: string, protocol: string, payload: Uint8Array): void
   multiaddrs(): readonly string[]
   connectedPeers(): readonly string[]
   health(peerId: string): {
@@ -62,15 +61,8 @@ export interface DatabaseComponents {
   /** The directory for imported and exported files, and for the pages of private views. */
   readonly transfersDirectory: string
   /** Reads the files of replicas. */
-  readonly reader: Pick<FileReader, 'read' | 'readNow' | 'schemaVersion' | 'copy' | 'applicationId' | 'hiddenRows'> & {
-    /** Whether a small file has a malformed page. */
-    isDamaged(file: DatabaseFile): boolean
-    /** Runs several reads in one call. Returns undefined if the reader cannot run them. The caller must then ask rqlited. */
-    readTogether(job: ReadsJob, caller: Caller, times?: number[]): Promise<readonly ReadOutcome[] | undefined>
-    /** Rewrites long statements in another process. If undefined, this process does it. @internal */
-    readonly rewrite?: FileReader['rewrite']
-    /** Provides private views of databases. If undefined, writes get no trial run, and open transactions run in rqlited. */
-    readonly views: FileReader['views'] | undefined
+  readonly reader: Omit<FileReader, 'release' | 'close' | 'views'> & {
+    readonly views: Pick<FileReader['views'], 'open' | 'pendingCheckpoint'>
   }
   /** Counts messages to other nodes by their kind, and the requests of clients that another node has answered. */
   readonly countTraffic: (kind: 'forward' | 'lease' | 'heartbeat' | 'forwardedRequest', count: number) => void

@@ -42,7 +42,7 @@ export class ContentHashes {
   async at(name: string, at: LogPosition): Promise<ContentHash | { readonly ahead: LogPosition } | undefined> {
     const { coordinator, replicas, transfersDirectory } = this.#components
     const foreignKeys = coordinator.database(name)?.decree.foreignKeys
-    if (foreignKeys === undefined || replicas.integrity === undefined) return undefined
+    if (foreignKeys === undefined) return undefined
     const [own, directory] = [new AbortController(), join(transfersDirectory, `compare-${randomUUID()}`)]
     const [{ signal }, to] = [own, join(directory, 'copy.sqlite')]
     this.#awake.get(name)?.abort()

@@ -20,8 +20,6 @@ export interface DatabaseActivity {
   /** The time at which an operation last began or ended. Undefined if no operation has run since the node started. */
   readonly lastQueryAt: Date | undefined
   readonly lastOperation: OperationName | undefined
-  /** The time since the last operation ended, or 0 while one runs. @deprecated Use `QueryGates.activity()`. */
-  readonly idleMs: number | undefined
 }
 
 /** The result of waiting at a gate. */
@@ -151,9 +149,8 @@ export class QueryGates {
   /** Returns the number of operations in progress on a database, and the time of the last operation. */
   of(name: string): DatabaseActivity {
     const { inFlight = 0, queriedAtMs, lastOperation } = this.#gates.get(name) ?? {}
-    if (queriedAtMs === undefined) return { inFlight, lastQueryAt: undefined, lastOperation, idleMs: undefined }
-    const sinceMs = performance.now() - queriedAtMs
-    return { inFlight, lastQueryAt: new Date(Date.now() - sinceMs), lastOperation, idleMs: inFlight > 0 ? 0 : sinceMs }
+    const lastQueryAt = queriedAtMs === undefined ? undefined : new Date(Date.now() - (performance.now() - queriedAtMs))
+    return { inFlight, lastQueryAt, lastOperation }
   }
 
   /** Returns the number of operations in progress, and how long the database has been idle since its last operation or wake. */

@@ -8,13 +8,13 @@ type Components = Pick<DatabaseComponents, 'coordinator' | 'replicas'>
  * you take a lease, and never in a task of `whileAsleep`.
  * @returns false if another replica must be copied: this one is damaged, starts or stops
  */
-export const mayCopy = async ({ coordinator, replicas }: Components, name: string): Promise<boolean> =>
-  replicas.integrity === undefined || (await coordinator.ask({ kind: 'verify', name })).mayCopy
+export const mayCopy = async ({ coordinator }: Pick<Components, 'coordinator'>, name: string): Promise<boolean> =>
+  (await coordinator.ask({ kind: 'verify', name })).mayCopy
 
 /** Verifies a small sleeping file before it is read, and has it mended. @returns false if the file stays damaged */
 export const mayReadAsleep = async ({ coordinator, replicas }: Components, name: string): Promise<boolean> => {
   const { checksum } = coordinator.ownReplica(name).stopped ?? {}
-  if (checksum === undefined || replicas.integrity?.mayRead(name, checksum) !== false) return true
+  if (checksum === undefined || replicas.integrity.mayRead(name, checksum)) return true
   await coordinator.ask({ kind: 'verify', name, isForRead: true }).catch(() => undefined)
   return replicas.integrity.mayRead(name, checksum)
 }

@@ -1,5 +1,5 @@
 import type { Deadline } from '@dbcluster/base'
-import { type DatabaseRecord, type DataOperation, type Principal, valuesOf } from '@dbcluster/protocol'
+import type { DatabaseRecord, DataOperation, Principal } from '@dbcluster/protocol'
 import type { ReadStatement } from '@dbcluster/reader'
 import { type Dialect, plannerWithoutForeignKeys, VIEW_ENGINE } from '@dbcluster/sql'
 import type { CheckedOperation } from './check-statements.js'
@@ -8,14 +8,16 @@ import { USED_BYTES } from './entries/size-limit.js'
 import { type Execution, withoutForeignKeys } from './execution.js'
 import { notLeader, readFailure } from './failures.js'
 import { callerOf, FairScheduler } from './fair-scheduler.js'
+import type { RequestContext } from './forwarding/request-context.js'
+import type { HeldLease } from './leases/read-lease.js'
 import type { LocalDatabases } from './local-databases.js'
 import { readForWrite } from './lookups/read-for-write.js'
 import { readThroughRqlited } from './lookups/read-through-rqlited.js'
 import { checkNarrowStatements } from './narrow-statements.js'
 import { programOf } from './program.js'
-import { answerRead, consistencyOf, isReadOperation, type ReadOperation } from './reads/answer-read.js'
-import { type ReadSource, read, readOne } from './reads/read.js'
-import { readSince } from './reads/read-since.js'
+import { consistencyOf, isReadOperation, type ReadOperation } from './reads/answer-read.js'
+import { readLongWay } from './reads/long-way.js'
+import { fileInUse } from './reads/read.js'
 import { sizeLimitOf } from './restrictions.js'
 import { writeResult } from './results.js'
 import { Transactions } from './transactions/transactions.js'
@@ -28,7 +30,7 @@ export interface DataRequest extends Pick<CheckedOperation, 'statements' | 'read
   readonly principal: Principal
   readonly deadline: Deadline
   /** The sender of the request, and how many times it has been forwarded. */
-  readonly context: { readonly from: string; readonly hops: number }
+  readonly context: Pick<RequestContext, 'from' | 'hops' | 'declined'>
 }
 
 /** Runs the SQL operations of clients on the replicas of this node. */
@@ -81,24 +83,41 @@ export class Operations {
 
   /** Answers a read from the replica's SQLite file. If that is not possible and `fallback` is given, sends the read to rqlited instead. */
   async #read(request: DataRequest, operation: ReadOperation, fallback?: Execution): Promise<unknown> {
-    const { record, statements, deadline, principal } = request
+    const { record, statements, deadline, principal, context } = request
     const { reader, limits } = this.#components
     const lease = await this.#databases.get(record.name).lease(consistencyOf(operation), deadline)
-    if (lease === undefined) return undefined
-    const source: ReadSource = async (reads) =>
-      (await read({ reader, limits, deadline }, lease, reads)) ?? (fallback && readThroughRqlited(fallback, reads))
+    if (lease === undefined) return decline(context, 'lease')
+    const position = operation.op === 'query' ? operation.since : undefined
     const done = await this.#scheduler.take(callerOf(principal), deadline)
     try {
-      const { narrow } = principal
-      if (narrow !== undefined && !(await checkNarrowStatements(readsOf(source), request, narrow))) return undefined
-      const given = { operation, statements, limits }
-      const since = operation.op === 'query' ? operation.since : undefined
-      if (since === undefined) return await answerRead(source, given)
-      return await readSince(this.#components, { record, lease, since }, { source, request: given })
+      const answer = await readLongWay(reader, {
+        operation,
+        statements,
+        limits,
+        deadline,
+        lease,
+        narrow: principal.narrow,
+        since:
+          position === undefined ? undefined : { position, record, versionNow: () => this.#versionOf(record, lease) },
+        fallback: fallback && ((reads) => readThroughRqlited(fallback, reads)),
+      })
+      return typeof answer === 'string' ? decline(context, answer) : answer.result
     } catch (error) {
       throw readFailure(error, deadline)
     } finally {
       done()
+    }
+  }
+
+  #versionOf({ name, decree }: DatabaseRecord, { file, released }: HeldLease): number {
+    const { reader, coordinator, replicas } = this.#components
+    const { clusterId } = replicas.get(name) ?? coordinator.ownReplica(name).stopped ?? {}
+    if (released.aborted || clusterId !== decree.clusterId) throw fileInUse('rqlited needs the file')
+    try {
+      // With a new object, the reader looks for new commits.
+      return reader.applicationId({ ...file })
+    } catch (error) {
+      throw fileInUse(String(error))
     }
   }
 
@@ -131,9 +150,8 @@ const ownReads = (execution: Execution) => (statement: ReadStatement) =>
     throw readFailure(error, execution.deadline)
   })
 
-const readsOf = (source: ReadSource) => async (statement: ReadStatement) => {
-  const rows = await readOne(source, statement)
-  return rows && valuesOf(rows)
+const decline = (context: DataRequest['context'], reason: 'lease' | 'unreadable'): undefined => {
+  context.declined = reason
 }
 
 const write = async (execution: Execution, { operation, statements, principal }: DataRequest): Promise<object> => {

@@ -3,7 +3,7 @@ import type { InteractResult, Operation, RowsResult } from '@dbcluster/protocol'
 import { startReplica, type TestReplica } from '@dbcluster/query/test-rqlited'
 import { createWorld, recordOf, type World } from '@dbcluster/query/test-world'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { raiseVersion } from '../src/index.js'
+import { raiseVersion } from '../src/entries/data-version.js'
 
 const database = 'users'
 let rqlited: TestReplica

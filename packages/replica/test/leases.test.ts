@@ -1,8 +1,8 @@
-import { monotonicMs } from '@dbcluster/base'
 import { DbClusterError, type Operation } from '@dbcluster/protocol'
 import { elapse, LEASE_REQUEST, leasedNodes, NAME, PERIOD_MS, READ, VOTERS } from '@dbcluster/query/test-leases'
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
-import { IN_USE, LEASE_MS } from '../src/index.js'
+import { LEASE_MS } from '../src/index.js'
+import { IN_USE } from '../src/leases/replica-leases.js'
 
 /** The clock stands still unless a test moves it, so a busy machine ends no lease. */
 beforeEach(() => void jest.useFakeTimers({ doNotFake: ['setImmediate', 'nextTick'] }))
@@ -207,21 +207,6 @@ describe('a write', () => {
     })
     expect([response, events]).toMatchObject([{ error: { code: 'DATABASE_UNAVAILABLE' } }, []])
   })
-})
-
-test('nodes of a program that connects no leases send no lease messages, and never give an old row', async () => {
-  const { leader, read, readOften, write, raft, counts } = leasedNodes({ isConnected: false })
-  expect([await readOften(), await write(), await read()]).toEqual([
-    'leader 1',
-    { outcome: 'acknowledged' },
-    'leader 2',
-  ])
-  const lease = await leader.service.grant(LEASE_REQUEST, { revoke: async () => undefined })
-  expect([lease?.standing, lease?.untilMs]).toEqual([undefined, monotonicMs()])
-  Object.assign(raft, { leader: 'third', term: 3 })
-  const afterElection = read('leader')
-  await elapse(LEASE_MS)
-  expect([await afterElection, counts.packets]).toEqual(['third 1', 0])
 })
 
 test('a renewal counts the reported reads as use and for the rate, and names each revoked key once', async () => {

@@ -3,7 +3,9 @@ import { startReplica, type TestReplica } from '@dbcluster/query/test-rqlited'
 import { createWorld, recordOf, testReader, type World } from '@dbcluster/query/test-world'
 import { planStatement } from '@dbcluster/sql'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { FileVersions, RunningReplica, writeUnits } from '../src/index.js'
+import { writeUnits } from '../src/index.js'
+import { FileVersions } from '../src/leases/file-versions.js'
+import { RunningReplica } from '../src/leases/running-replica.js'
 
 const database = 'users'
 let rqlited: TestReplica

@@ -4,7 +4,8 @@ import { createWorld, recordOf, type World } from '@dbcluster/query/test-world'
 import { ReadFailure } from '@dbcluster/reader'
 import { createSqlPlanner } from '@dbcluster/sql'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { read, writeUnits } from '../src/index.js'
+import { writeUnits } from '../src/index.js'
+import { read } from '../src/reads/read.js'
 
 const database = 'users'
 let rqlited: TestReplica
@@ -61,7 +62,8 @@ test.each([
   ['killed', { code: 'RESULT_TOO_LARGE', status: 413, retryable: false }],
 ] as const)('a read whose reader is %s fails with %j', async (reason, error) => {
   const { signal } = new AbortController()
-  const reader = { read: () => Promise.reject(new ReadFailure(reason, 'the process ended')) }
+  const fail = () => Promise.reject(new ReadFailure(reason, 'the process ended'))
+  const reader = { read: fail, readTogether: fail }
   const context = { reader, limits: world.components.limits, deadline: { signal } }
   const reads = { statements: [{ sql: 'SELECT 1', params: [] }], stopsAtFailure: true }
   const lease = { file: { path: 'db.sqlite', run: '1' }, released: signal }

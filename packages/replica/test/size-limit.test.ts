@@ -1,7 +1,8 @@
 import { recordOf } from '@dbcluster/query/test-world'
 import type { StatementPlan } from '@dbcluster/sql'
 import { expect, test } from '@jest/globals'
-import { limitGroup, SizeWatch, sizeLimitOf } from '../src/index.js'
+import { limitGroup, SizeWatch } from '../src/entries/size-limit.js'
+import { sizeLimitOf } from '../src/index.js'
 
 const record = recordOf('app_users')
 

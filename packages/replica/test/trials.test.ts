@@ -54,7 +54,7 @@ beforeAll(async () => {
     }
     return view
   }
-  const reader = { ...readerWithViews(() => false), views: { open, pendingCheckpoint: () => undefined } as never }
+  const reader = readerWithViews(() => true, { views: { open, pendingCheckpoint: () => undefined } })
   world = createWorld({
     replicas: { app_users: { ...rqlited.replica, client } },
     records: [recordOf('app_users')],

@@ -3,6 +3,7 @@ import type { OperationOf, TransportAnswer, TransportCallOptions } from '@dbclus
 import type { ReadNow } from '@dbcluster/gateway/internal'
 import type { Consistency, Operation, OperationName } from '@dbcluster/protocol'
 import {
+  type DeclineReason,
   FairScheduler,
   InProgress,
   type LeasedRead,
@@ -13,7 +14,7 @@ import {
 import { type ReadNowComponents, readNow } from '@dbcluster/query/internal'
 import { createSqlPlanner, refusingSqliteFaults, type SqlPlanner } from '@dbcluster/sql'
 import { type LeaseSource, type Leases, LeaseTable } from './leases.js'
-import { createLongReads } from './metrics.js'
+import { createReadCounters } from './metrics.js'
 
 /** What a serving process answers reads with. */
 export type LeasedReadsComponents = LeasedReadComponents & ReadNowComponents & LeaseSource
@@ -29,8 +30,8 @@ type Answer<O extends OperationName> = TransportAnswer<O> | undefined
  * that. All other requests go to the node.
  */
 export class LeasedReads {
-  /** A metric for the registry of this process. */
-  readonly longReads = createLongReads()
+  /** Metrics for the registry of this process. */
+  readonly counters = createReadCounters()
   readonly #components: LeasedReadsComponents
   readonly #table: LeaseTable
   readonly #inProgress = new InProgress()
@@ -45,7 +46,7 @@ export class LeasedReads {
   readonly readNow: ReadNow = (operation, credential, format) => {
     const leases = this.#table.of(credential, operation.database)
     const answer = readNow(this.#components, { operation, lease: leases.current() }, format)
-    if (typeof answer === 'string') return void this.longReads.inc({ reason: answer })
+    if (typeof answer === 'string') return void this.counters.long.inc({ reason: answer })
     leases.served()
     return answer
   }
@@ -61,15 +62,15 @@ export class LeasedReads {
     const { credential, timeoutMs, signal } = options
     const startedMs = performance.now()
     const leases = this.#table.of(credential, operation.database)
-    if (!needsBarrier(level) && !leases.isAvailable()) return undefined
+    if (!needsBarrier(level) && !leases.isAvailable()) return this.#decline('lease')
     // A lease may have to wait for other nodes. A read of this consistency must not.
-    if (level === 'none' && leases.current() === undefined) return undefined
+    if (level === 'none' && leases.current() === undefined) return this.#decline('lease')
     const deadline = new Deadline(timeoutMs)
     if (signal?.aborted === true) deadline.cancel()
     signal?.addEventListener('abort', deadline.cancel, { once: true })
     try {
       const lease = await deadline.wait(needsBarrier(level) ? leases.proven() : leases.next())
-      if (lease === undefined) return undefined
+      if (lease === undefined) return this.#decline('lease')
       const { concurrency = [] } = lease
       this.#inProgress.check(concurrency)
       this.#inProgress.add(concurrency, 1)
@@ -93,12 +94,16 @@ export class LeasedReads {
     let isLeftToNode = false
     try {
       const answer = await leasedRead(this.#components, { released, ...read })
-      isLeftToNode = answer === undefined
-      return answer as Answer<O>
+      isLeftToNode = typeof answer === 'string'
+      return typeof answer === 'string' ? this.#decline(answer) : (answer as Answer<O>)
     } finally {
       // A read that fails here counts for the rate limits too.
       if (!isLeftToNode) leases.served()
     }
+  }
+
+  #decline(reason: DeclineReason): undefined {
+    this.counters.declined.inc({ reason })
   }
 }
 

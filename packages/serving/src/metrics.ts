@@ -12,14 +12,15 @@ const COLLECT_EVERY_MS = 1_000
 /** If a process takes longer, its last known metrics are used. */
 const COLLECT_LIMIT_MS = 1_000
 
-/** Counts the single reads that leave the short way. */
-export const createLongReads = (): Counter<'reason'> =>
-  new Counter({
-    name: `${PREFIX}long_reads_total`,
-    help: 'Single reads that were not answered at once from the file, by the reason',
-    labelNames: ['reason'],
-    registers: [],
-  })
+/** Counts why reads leave the short way, and why they go to the node. */
+export const createReadCounters = (): Readonly<Record<'long' | 'declined', Counter<'reason'>>> => {
+  const counter = (name: string, help: string): Counter<'reason'> =>
+    new Counter({ name: `${PREFIX}${name}_reads_total`, help, labelNames: ['reason'], registers: [] })
+  return {
+    long: counter('long', 'Single reads that were not answered at once from the file, by the reason'),
+    declined: counter('declined', 'Reads that a serving process has left to the node, by the reason'),
+  }
+}
 
 /** The metrics of one serving process. `metrics()` returns the sums of all processes, because any process may get `GET /metrics`. */
 export class ServingRegistry extends Registry {

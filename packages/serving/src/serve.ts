@@ -41,7 +41,7 @@ export const serve = (stream: Duplex, end: () => void): void => {
       requestLease: (request) => node.request('grant', request).catch(() => undefined),
       requestRenewal: (report) => node.request('renew', report).catch(() => undefined),
     })
-    registry.registerMetric(reads.longReads)
+    for (const counter of Object.values(reads.counters)) registry.registerMetric(counter)
     const transport = new NodeTransport((request, signal) => node.request('answer', request, signal), reads)
     serving = serveApi({ ...init.api, tls: init.certificate }, { transport, logger, registry, whyCutOff, peerId })
     return (await serving).url

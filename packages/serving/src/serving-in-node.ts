@@ -1,6 +1,6 @@
 import { type ApiServer, startApi } from '@dbcluster/gateway'
 import type { ClientRequest, ClientResponse } from '@dbcluster/protocol'
-import type { LeaseHolder, QueryService } from '@dbcluster/query'
+import type { LeaseHolder } from '@dbcluster/query'
 import { LeasedReads, type LeasedReadsComponents, plannerOfLeasedReads } from './leased-reads.js'
 import type { ServingInit } from './messages.js'
 import { ServingRegistry, SummedMetrics } from './metrics.js'
@@ -10,10 +10,8 @@ import type { ServingProcessesComponents } from './serving-processes.js'
 
 /** Collaborators of {@link ServingInNode}. The reader and the usage counter are the node's own. */
 interface ServingInNodeComponents
-  extends Required<Pick<ServingProcessesComponents, 'whyCutOff' | 'peerId' | 'logger'>>,
-    Pick<LeasedReadsComponents, 'reader' | 'usage'> {
-  readonly query: Pick<QueryService, 'answer' | 'grant' | 'leases'>
-}
+  extends Pick<ServingProcessesComponents, 'query' | 'whyCutOff' | 'peerId' | 'logger'>,
+    Pick<LeasedReadsComponents, 'reader' | 'usage'> {}
 
 /**
  * Serves the HTTP API in the node process. It takes the same leases as a serving process, but by function calls.
@@ -46,7 +44,7 @@ export class ServingInNode {
   async start(): Promise<string> {
     const { logger, peerId, whyCutOff } = this.#components
     const registry = new ServingRegistry(() => this.metrics())
-    registry.registerMetric(this.#reads.longReads)
+    for (const counter of Object.values(this.#reads.counters)) registry.registerMetric(counter)
     this.#metrics.add(() => registry.getMetricsAsJSON())
     const transport = new NodeTransport((request, signal) => this.#answer(request, signal), this.#reads)
     this.#server = await startApi(this.#api, {

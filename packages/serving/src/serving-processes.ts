@@ -24,11 +24,11 @@ export interface ServingProcessesInit extends ServingInit {
 
 /** Collaborators of {@link ServingProcesses}. */
 export interface ServingProcessesComponents {
-  readonly query: Pick<QueryService, 'answer' | 'grant'> & Partial<Pick<QueryService, 'leases'>>
+  readonly query: Pick<QueryService, 'answer' | 'grant' | 'leases'>
   /** Gets the counts of the reads that the processes answer by themselves. */
-  readonly ledger?: Pick<UsageLedger, 'add'>
-  /** Why this node reaches no majority of its network, or undefined if it does. @default it does */
-  readonly whyCutOff?: () => string | undefined
+  readonly ledger: Pick<UsageLedger, 'add'>
+  /** Why this node reaches no majority of its network, or undefined if it does. */
+  readonly whyCutOff: () => string | undefined
   /** Peer id of this node. */
   readonly peerId: string
   readonly logger: Logger
@@ -163,10 +163,10 @@ export class ServingProcesses {
         return response
       },
       grant,
-      renew: (report) => query.leases?.renew(report),
+      renew: (report) => query.leases.renew(report),
       summedMetrics: () => this.metrics(),
-      whyCutOff: () => whyCutOff?.() ?? null,
-      addUsage: (delivery) => ledger?.add(delivery),
+      whyCutOff: () => whyCutOff() ?? null,
+      addUsage: (delivery) => ledger.add(delivery),
       log: ({ level, message, fields }) => logger[level](message, fields),
     }
   }

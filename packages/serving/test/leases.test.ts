@@ -1,10 +1,5 @@
-import {
-  type GrantedLease,
-  type LeaseRenewal,
-  type LeaseReport,
-  type LeaseRequest,
-  monotonicMs,
-} from '@dbcluster/query'
+import { monotonicMs } from '@dbcluster/base'
+import type { GrantedLease, LeaseRenewal, LeaseReport, LeaseRequest } from '@dbcluster/query'
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals'
 import { LeaseTable } from '../src/leases.js'
 

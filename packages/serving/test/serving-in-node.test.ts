@@ -1,5 +1,6 @@
 import { EventEmitter, once } from 'node:events'
-import { type LeaseHolder, monotonicMs } from '@dbcluster/query'
+import { monotonicMs } from '@dbcluster/base'
+import type { LeaseHolder } from '@dbcluster/query'
 import { afterEach, expect, it } from '@jest/globals'
 import { ServingInNode } from '../src/serving-in-node.js'
 

@@ -15,14 +15,11 @@ export interface BoundPlan {
   readonly args?: SqlArgs | undefined
 }
 
-/** A parameter as it goes to rqlite in JSON: bigints as exact JSON numbers, bytes as a text of hexadecimal digits. */
-export type WireParameter = SqlValue
-
 /** A statement ready to be sent. */
 export interface BoundStatement {
   readonly sql: string
   /** Positional, in SQLite's numbering of `sql`. */
-  readonly params: readonly WireParameter[]
+  readonly params: readonly SqlValue[]
 }
 
 /**
@@ -49,6 +46,10 @@ export const bindTyped = (
   }
   return { sql: sql + plan.sql.slice(from), params: values.map(toWire) }
 }
+
+/** As {@link bindTyped}, for plain arguments. They give plain parameters. */
+export const bind = (plan: StatementPlan, args: SqlArgs | undefined): BoundStatement =>
+  bindTyped(plan, args) as BoundStatement
 
 /** The checked value of each parameter, by its number less one. @throws DbClusterError `INVALID_VALUE` as {@link bindTyped} does */
 export const argumentValues = (plan: StatementPlan, args?: TypedArgs): readonly SqlValue[] =>

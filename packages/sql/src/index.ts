@@ -8,20 +8,9 @@ export {
   storeApplicationId,
 } from './application-id.js'
 export type { BoundPlan } from './bind.js'
-export { argumentValues, type BoundStatement, bindTyped, typedArguments, type WireParameter } from './bind.js'
+export { argumentValues, bind, bindTyped, typedArguments } from './bind.js'
 export { type ConnectionCall, connectionCalls } from './connection-calls.js'
 export { foreignKeysPragma, hasNoEffect } from './connection-pragmas.js'
-export type { DefinitionVerb } from './definition.js'
-export {
-  type BindEncoding,
-  bind,
-  type CreateTablePlan,
-  decodeExactRow,
-  exactValue,
-  planCreateTable,
-  restoreDefaults,
-  storageClasses,
-} from './deprecated.js'
 export {
   REWRITTEN_TEXTS_QUERY,
   readsCatalog,
@@ -33,12 +22,9 @@ export { checkReferences, lostRowsIn } from './determinism/dropped-references.js
 export { afterDefinition, redefine } from './determinism/known-definitions.js'
 export {
   type KnownSchema,
-  type KnownTable,
   knownSchemaOf,
-  type VolatileDefault,
 } from './determinism/known-schema.js'
 export {
-  deterministicStatement,
   makeDeterministic,
   needsKnownSchema,
   pastAfter,
@@ -46,23 +32,21 @@ export {
 } from './determinism/make-deterministic.js'
 export { decodeDefault, type Marker, markerIn, otherTriggersIn, shortageIn } from './determinism/marker.js'
 export { originalDefinition } from './determinism/original-definition.js'
-export { RANDOM_ROWS_MAX, RANDOM_ROWS_MAX_BYTES } from './determinism/random-per-row.js'
+export { RANDOM_ROWS_MAX_BYTES } from './determinism/random-per-row.js'
 export type { SchemaRow } from './determinism/schema-row.js'
 export { MAY_BE_RANDOM } from './determinism/volatile-names.js'
 export {
   type ConnectionPast,
   type DeterminismContext,
   NO_PAST,
-  RANDOM_BLOB_MAX_BYTES,
 } from './determinism/write-policy.js'
-export { Dialect, type DialectInit } from './dialect/dialect.js'
+export { Dialect } from './dialect/dialect.js'
 export {
   announceBuild,
   commonEngine,
   type Engine,
   isOlder,
   OLDEST_ENGINE,
-  oldestVersion,
   READER_ENGINE,
   readBuild,
   VIEW_ENGINE,
@@ -70,20 +54,16 @@ export {
 export { explainDialect } from './dialect/errors.js'
 export { convertsDecimals } from './dialect/other-decimals.js'
 export { calledFunctions } from './dialect/unusable-definitions.js'
-export { decodeExactRows, type ExactRead, wrapForExactValues } from './exact-values.js'
+export { decodeExactRows, wrapForExactValues } from './exact-values.js'
 export { firstCallOf, hasPhrase } from './find-code.js'
 export { plannerWithoutForeignKeys } from './foreign-keys-off.js'
 export { HIDDEN_TABLES, KEYS_TABLE, listsTables, withoutHiddenTable } from './hidden-table.js'
 export { quoteIdentifier } from './identifier.js'
 export { significantTokens, tokenAt, tokenize } from './lexer.js'
-export type { PlaceholderUse, StatementParameters } from './parameters.js'
 export {
-  type DataVerb,
-  type PlanLimits,
   planStatement,
   type StatementKind,
   type StatementPlan,
-  type Verb,
 } from './plan.js'
 export { createSqlPlanner, type SqlPlanner, type SqlPlannerInit } from './planner.js'
 export { isRead, requireRead } from './read.js'
@@ -94,18 +74,16 @@ export {
   returnsOwnRows,
   withoutReturning,
 } from './returning.js'
-export { SEAL_PRAGMA, SEAL_TABLE, sealedGeneration } from './seal.js'
+export { SEAL_PRAGMA, sealedGeneration } from './seal.js'
 export {
-  type FinishedStatements,
   firstStatement,
-  type StatementSpan,
   splitFinished,
   splitStatements,
   startOfStatement,
 } from './split.js'
 export { refusingSqliteFaults } from './sqlite-faults.js'
 export { isSyntaxError } from './syntax/parse.js'
-export { dropTableStatement, TABLE_NAME_MAX_CHARS } from './tables.js'
+export { dropTableStatement, planCreateTable } from './tables.js'
 export { checkTemporaryName } from './temporary/stored-names.js'
 export {
   checkInTransaction,
@@ -113,7 +91,7 @@ export {
   TemporaryTables,
   type TransactionPlan,
 } from './temporary/temporary-tables.js'
-export type { Token, TokenType } from './token.js'
+export type { Token } from './token.js'
 export { type TransactionControl, transactionControl } from './transaction-control.js'
 export { INDEX_FUNCTION, isVectorIndex, wrongVectorIn } from './vectors/vector-index.js'
 export { mayUseVectorIndex, withVectorSearch } from './vectors/vector-search.js'

@@ -1,15 +1,14 @@
 import type { SqlArgs, SqlValue } from '@dbcluster/protocol'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { bind, planStatement, type WireParameter } from '../src/index.js'
+import { bind, planStatement } from '../src/index.js'
 import { type Judge, openJudge } from './support/sqlite.js'
 import { withCode } from './support/with-code.js'
 
 const bound = (sql: string, args?: SqlArgs) => bind(planStatement(sql), args)
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values)
 /** As the client of rqlited sends it. */
-const asSent = (param: WireParameter): WireParameter =>
-  param instanceof Uint8Array ? Buffer.from(param).toString('hex') : param
+const asSent = (param: SqlValue): SqlValue => (param instanceof Uint8Array ? Buffer.from(param).toString('hex') : param)
 
 describe('values that JSON can carry', () => {
   test('the text stays and the parameters go in SQLite order', () => {

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { expect, test } from '@jest/globals'
-import { deterministicStatement, NO_PAST, planStatement } from '../src/index.js'
+import { deterministicStatement } from '../src/determinism/make-deterministic.js'
+import { NO_PAST, planStatement } from '../src/index.js'
 
 const fixed = (value: string): string =>
   deterministicStatement(planStatement(`INSERT INTO t VALUES (${value})`), [], {

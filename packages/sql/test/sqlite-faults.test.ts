@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals'
-import { createSqlPlanner, oldestVersion, refusingSqliteFaults } from '../src/index.js'
+import { oldestVersion } from '../src/dialect/engine.js'
+import { createSqlPlanner, refusingSqliteFaults } from '../src/index.js'
 
 // These statements are only planned; no SQLite runs them.
 const plan = (version: string | undefined, sql: string) => () =>

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { DbClusterError, internalName, type OperationName, type Principal, toDbClusterError } from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
-import type { NodeComponents } from './components.js'
+import type { QueryComponents } from './components.js'
 
 /** A node that reaches a majority catches up within this time, unless it has very many databases. */
 const WAIT_MS = 3_000
@@ -17,11 +17,11 @@ const LISTS: ReadonlySet<OperationName> = new Set(['list', 'databases', 'behind'
  * a majority, it serves what it knows, but calls nothing absent.
  */
 export class CatchingUp {
-  readonly #node: Pick<NodeComponents, 'coordinator' | 'authenticator'>
+  readonly #node: Pick<QueryComponents, 'coordinator' | 'authenticator'>
   #isDone = false
   #waiting = 0
 
-  constructor(node: Pick<NodeComponents, 'coordinator' | 'authenticator'>) {
+  constructor(node: Pick<QueryComponents, 'coordinator' | 'authenticator'>) {
     this.#node = node
   }
 

@@ -3,7 +3,7 @@ import type { JobRunner } from '@dbcluster/jobs'
 import type { UsageCounter } from '@dbcluster/monitor/usage'
 import type { AuditLog } from '@dbcluster/protocol'
 import type { RawForms } from '@dbcluster/protocol/internal'
-import type { LocalDatabases, Operations } from '@dbcluster/replica'
+import type { LeaseMemory, LocalDatabases, Operations } from '@dbcluster/replica'
 import type { Dialect } from '@dbcluster/sql'
 import type { AcrossPages } from '../across/pages.js'
 import type { Sleepers } from '../across/sleepers.js'
@@ -13,13 +13,15 @@ import type { PageLogs, SyncInit } from '../sync/page-logs.js'
 import type { Lag } from './lag.js'
 
 /** Everything that the query path works with. */
-export interface NodeComponents extends AdminComponents {
+export interface QueryComponents extends Omit<AdminComponents, 'createLeases'> {
+  /** From `openLeaseMemory`. */
+  readonly leaseMemory: LeaseMemory
   /** Counts the statements that clients send to this node. */
   readonly usage: Pick<UsageCounter, 'count' | 'countRequest'>
   readonly audit: AuditLog
   readonly sync: SyncInit
-  /** Without them, the node takes only operations from its peers, and no bodies of HTTP requests. */
-  readonly rawForms: RawForms | undefined
+  /** Read the bodies of HTTP requests that peers forward, and write their responses. */
+  readonly rawForms: RawForms
   /** The directory for the job records. Without it, a restart forgets all jobs. */
   readonly jobsDirectory: string | undefined
   /** The file for the names that are reserved for a network's restore. Without it, a restart forgets them. */
@@ -27,7 +29,7 @@ export interface NodeComponents extends AdminComponents {
 }
 
 /** The components, and the state that the node keeps between requests. */
-export interface QueryNode extends NodeComponents {
+export interface QueryNode extends QueryComponents, Pick<AdminComponents, 'createLeases'> {
   readonly databases: LocalDatabases
   readonly dialect: Dialect
   readonly operations: Operations

@@ -14,9 +14,9 @@ import {
 import type { CheckedStatement, RequestContext } from '@dbcluster/replica'
 import { isRead, quoteIdentifier, type StatementPlan, startOfStatement, transactionControl } from '@dbcluster/sql'
 import { isPeek } from '../routing/peek.js'
-import type { NodeComponents } from './components.js'
+import type { QueryComponents } from './components.js'
 
-type Usage = NodeComponents['usage']
+type Usage = QueryComponents['usage']
 type Outcome = Partial<WriteResult> | JsonRows | { readonly error: Pick<ErrorBody, 'code' | 'message'> }
 
 /** The account that a request's usage counts for. @param database the database's name within its app */
@@ -33,7 +33,7 @@ export const accountOf = ({ app, subject }: Principal, database: string, { decre
  * @returns undefined if the request does not count
  */
 export const meterOf = (
-  { usage }: Pick<NodeComponents, 'usage'>,
+  { usage }: Pick<QueryComponents, 'usage'>,
   { hops, principal, request }: RequestContext,
   { operation, record }: { readonly operation: DataOperation; readonly record: DatabaseRecord | undefined },
 ): Meter | undefined => {

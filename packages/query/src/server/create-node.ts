@@ -6,15 +6,21 @@ import { Sleepers } from '../across/sleepers.js'
 import { LiveQueries } from '../live/live-queries.js'
 import { Router } from '../routing/router.js'
 import { PageLogs } from '../sync/page-logs.js'
-import type { NodeComponents, QueryNode } from './components.js'
+import type { QueryComponents, QueryNode } from './components.js'
 import { handleData } from './handle-data.js'
 import { Lag } from './lag.js'
+import { nodeLeases } from './node-leases.js'
 import { dialectOfNetwork, plannerOfNetwork } from './planner-of-network.js'
 import { presentReplicas } from './present-replicas.js'
 
 /** Adds the state that a node keeps between requests to its components. */
-export const createNode = (given: NodeComponents): QueryNode => {
-  const components = { ...given, replicas: presentReplicas(given), planner: plannerOfNetwork(given) }
+export const createNode = (given: QueryComponents): QueryNode => {
+  const components = {
+    ...given,
+    replicas: presentReplicas(given),
+    planner: plannerOfNetwork(given),
+    createLeases: nodeLeases(given),
+  }
   const { network, gates } = components
   const databases = new LocalDatabases(components)
   const dialect = dialectOfNetwork(components)

@@ -1,7 +1,7 @@
 import { Deadline, LruMap } from '@dbcluster/base'
 import { type DatabaseRecord, DbClusterError, internalName, isDbClusterError, lifeOf } from '@dbcluster/protocol'
 import { damageError, type RequestContext } from '@dbcluster/replica'
-import type { NodeComponents } from './components.js'
+import type { QueryComponents } from './components.js'
 
 /** The request has failed already, so it waits only this long for the store. */
 const LOOKUP_WITHIN_MS = 2_000
@@ -11,7 +11,7 @@ const REMEMBERED_MAX = 1_000
 /** So many of the newest backups are tried. */
 const CANDIDATES_MAX = 8
 
-type Components = Pick<NodeComponents, 'backups' | 'coordinator'>
+type Components = Pick<QueryComponents, 'backups' | 'coordinator'>
 
 interface Advice {
   readonly hint: string
@@ -20,7 +20,7 @@ interface Advice {
 }
 
 /** Fails the requests that wait for a wake, once that wake has found damage that keeps it from ever ending. */
-export const refuseDamagedWakes = ({ gates, coordinator }: Pick<NodeComponents, 'gates' | 'coordinator'>): void =>
+export const refuseDamagedWakes = ({ gates, coordinator }: Pick<QueryComponents, 'gates' | 'coordinator'>): void =>
   void gates.onHeld((name) => {
     const damaged = damageError(coordinator.database(name))
     if (damaged !== undefined) gates.refuse(name, damaged)

@@ -1,8 +1,8 @@
 import { DbClusterError, idOfKey, internalName, type Principal, recordOfKey } from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
-import type { NodeComponents } from './components.js'
+import type { QueryComponents } from './components.js'
 
-type Node = Pick<NodeComponents, 'coordinator'>
+type Node = Pick<QueryComponents, 'coordinator'>
 
 const KEY_SUBJECT = 'key:'
 

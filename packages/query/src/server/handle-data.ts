@@ -48,7 +48,8 @@ export const handleData = async (node: QueryNode, context: RequestContext, given
   const known = node.coordinator.database(internalName(principal.app, given.database))
   const isPlainQuery = given.op === 'query' && given.since === undefined
   const short = isPlainQuery && known !== undefined ? readHere(node, context, given, known) : undefined
-  if (short !== undefined) return short
+  if (typeof short === 'object') return short
+  if (short !== undefined) context.declined = short
   // Work that has begun goes on.
   if (context.hops === 0 && !continuesTransaction(given)) node.lag.check()
   const operation = settingsOf(known).integerArguments ? withIntegerArguments(given) : given

@@ -11,7 +11,7 @@ import type { RaftPeer, RaftView } from '@dbcluster/rqlite'
 import type { QueryNode } from './components.js'
 import type { LeaseRenewal, LeaseReport, ProcessLeases } from './grant-lease.js'
 
-/** The hooks for standing leases. A node that has the component `leaseMemory` must call all of them. */
+/** The hooks for standing leases. The node must call all of them. */
 export interface LeaseService {
   /** Takes a packet on `STANDING_LEASE_PROTOCOL`. Accept it from members only. */
   receive(incoming: { readonly from: string; readonly payload: Uint8Array }): void

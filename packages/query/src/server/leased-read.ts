@@ -6,32 +6,30 @@ import {
   type Statement,
   toDbClusterError,
 } from '@dbcluster/protocol'
-import type { Caller, FileReader } from '@dbcluster/reader'
+import type { FileReader } from '@dbcluster/reader'
 import {
-  answerRead,
   type CheckedStatement,
   checkStatements,
   consistencyOf,
   type HeldLease,
-  type ReadContext,
   type ReadOperation,
-  read,
+  readLongWay,
   withIntegerArguments,
 } from '@dbcluster/replica'
 import { plannerWithoutForeignKeys, type SqlPlanner } from '@dbcluster/sql'
-import { LONG_SQL_CHARS, plannerWithin, schemaCheckOf } from '@dbcluster/sql/internal'
+import { LONG_SQL_CHARS, plannerWithin } from '@dbcluster/sql/internal'
 import { isPeek } from '../routing/peek.js'
-import type { NodeComponents } from './components.js'
+import type { QueryComponents } from './components.js'
 import { Meter } from './count-usage.js'
 import type { GrantedLease } from './grant-lease.js'
 import { narrowRefusal } from './narrow-tokens.js'
 
 /** What a serving process needs to answer reads. */
 export interface LeasedReadComponents {
-  readonly reader: Pick<FileReader, 'read' | 'readCheap'> & Partial<Pick<FileReader, 'readTogether'>>
+  readonly reader: Pick<FileReader, 'read' | 'readTogether'>
   readonly planner: SqlPlanner
   /** Counts the reads that are answered here. The node counts all others. */
-  readonly usage?: NodeComponents['usage'] | undefined
+  readonly usage?: QueryComponents['usage'] | undefined
 }
 
 /** One operation that a serving process answers under a lease. */
@@ -40,8 +38,8 @@ export interface LeasedRead extends Pick<HeldLease, 'released'> {
   readonly lease: GrantedLease
   /** When the request arrived, by `performance.now`. */
   readonly startedMs: number
-  /** The request's time limit. If absent, the process answers only a single read that needs no reader process. */
-  readonly time?: { readonly deadline: Deadline; readonly timeoutMs: number }
+  /** The request's time limit. */
+  readonly time: { readonly deadline: Deadline; readonly timeoutMs: number }
 }
 
 /** A quick filter for obvious writes, so that they are not planned both here and in the node. The planner makes the final decision. */
@@ -62,60 +60,57 @@ export const leasedLevel = (operation: Operation): Consistency | undefined => {
 const isLong = (statements: readonly Pick<Statement, 'sql'>[]): boolean =>
   statements.reduce((sum, { sql }) => sum + sql.length, 0) >= LONG_SQL_CHARS
 
-const NEVER_ABORTED: Caller = { signal: new AbortController().signal }
+/**
+ * Why a serving process leaves a read to the node, which can explain a failure, or try another replica.
+ * - `lease`: the process has none. `write`: one of the statements writes. `refused`: the checks refuse the request.
+ * - `unreadable`: only rqlited can give the rows. `error`: the read has failed, and not by its SQL or its limits.
+ */
+export type DeclineReason = 'lease' | 'write' | 'refused' | 'unreadable' | 'error'
 
 /**
- * Answers an operation from the file, with the code that the node uses.
- * @returns undefined if the node has to answer. The node can explain the failure, or try another replica
+ * Checks an operation that has a {@link leasedLevel}, and answers it the long way.
  * @throws DbClusterError SQLite's error; `RESULT_TOO_LARGE`, `TIMEOUT`, `CANCELLED`
  */
 export const leasedRead = async (
   components: LeasedReadComponents,
-  { operation: given, lease, released, startedMs, time }: LeasedRead,
-): Promise<{ readonly result: unknown; readonly meta: ResultMeta } | undefined> => {
-  if (leasedLevel(given) === undefined) return undefined
-  if (lease.narrow !== undefined && narrowRefusal(given) !== undefined) return undefined
+  { operation: given, lease, released, startedMs, time: { deadline, timeoutMs } }: LeasedRead,
+): Promise<{ readonly result: unknown; readonly meta: ResultMeta } | DeclineReason> => {
+  const { limits, file, account, rate, servedBy, narrow } = lease
+  if (leasedLevel(given) === undefined || (narrow !== undefined && narrowRefusal(given) !== undefined)) return 'refused'
   const operation = lease.integerArguments ? withIntegerArguments(given as ReadOperation) : (given as ReadOperation)
-  const { limits, file, account, rate, servedBy } = lease
   const { reader, usage } = components
   const planner = lease.foreignKeys === false ? plannerWithoutForeignKeys(components.planner) : components.planner
-  const statements = readsOf({ planner: plannerWithin(planner, lease.narrow), limits }, operation)
-  if (statements === undefined) return undefined
-  const { narrow } = lease
-  if (narrow && statements.some(({ plan }) => schemaCheckOf(plan, narrow))) return undefined
-  const context: ReadContext =
-    time === undefined
-      ? { reader: { read: (job, _, times) => reader.readCheap(job, times) }, limits, deadline: NEVER_ABORTED }
-      : { reader, limits, deadline: time.deadline }
-  const meter = usage && account && new Meter(usage, account, { operation, timeoutMs: time?.timeoutMs, startedMs })
+  const statements = readsOf({ planner: plannerWithin(planner, narrow), limits }, operation)
+  if (typeof statements === 'string') return statements
+  const meter = usage && account && new Meter(usage, account, { operation, timeoutMs, startedMs })
   const withObjects = operation.op === 'query' && operation.json === 'arraysAndObjects'
   try {
-    const request = { operation, statements, limits, withObjects }
-    const result = await answerRead((reads) => read(context, { file, released }, reads), request)
-    if (result === undefined) return undefined
+    const request = { operation, statements, limits, withObjects, deadline, narrow, lease: { file, released } }
+    const answer = await readLongWay(reader, request)
+    if (typeof answer === 'string') return answer
+    const { result } = answer
     meter?.answered(statements, result)
     const consistency = (operation.op === 'query' && operation.consistency) || 'weak'
     const durationMs = performance.now() - startedMs
     return { result, meta: { servedBy, durationMs, attempts: 1, consistency, ...(rate && { rate }) } }
   } catch (thrown) {
-    const error = time?.deadline.error ?? toDbClusterError(thrown)
-    // The node also removes from an error what a narrow token may not know.
-    const isForNode = error.status >= 500 || (lease.narrow !== undefined && !error.code.startsWith('SQL'))
-    if (time === undefined || (time.deadline.error === undefined && isForNode)) return undefined
+    const error = deadline.error ?? toDbClusterError(thrown)
+    // The node reports what a narrow token is refused, and removes from an error what such a token may not know.
+    const isForNode = narrow !== undefined && (error.code === 'SQL_FORBIDDEN' || !error.code.startsWith('SQL'))
+    if (deadline.error === undefined && (error.status >= 500 || isForNode)) return 'error'
     meter?.failed(statements, error)
     throw error
   }
 }
 
-/** The checked statements; undefined if one of them writes or is refused. */
 const readsOf = (
   checks: Parameters<typeof checkStatements>[0],
   operation: ReadOperation,
-): readonly CheckedStatement[] | undefined => {
+): readonly CheckedStatement[] | 'write' | 'refused' => {
   try {
     const { statements, readOnly } = checkStatements(checks, operation)
-    return readOnly ? statements : undefined
+    return readOnly ? statements : 'write'
   } catch {
-    return undefined
+    return 'refused'
   }
 }

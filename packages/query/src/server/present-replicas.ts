@@ -1,11 +1,11 @@
 import type { LocalReplicas } from '@dbcluster/replica'
-import type { NodeComponents } from './components.js'
+import type { QueryComponents } from './components.js'
 
 /**
  * Hides the replicas of an earlier database of the same name. They run until they are removed, and their leader would still return
  * the old rows and accept writes that are then lost.
  */
-export const presentReplicas = ({ replicas, coordinator }: NodeComponents): LocalReplicas => ({
+export const presentReplicas = ({ replicas, coordinator }: QueryComponents): LocalReplicas => ({
   get: (name) => {
     const replica = replicas.get(name)
     return replica?.clusterId === coordinator.record(name)?.decree.clusterId ? replica : undefined
@@ -14,5 +14,5 @@ export const presentReplicas = ({ replicas, coordinator }: NodeComponents): Loca
   stopRecord: (name) => replicas.stopRecord(name),
   readFile: (name, read) => replicas.readFile(name, read),
   seeds: replicas.seeds,
-  ...(replicas.integrity && { integrity: replicas.integrity }),
+  integrity: replicas.integrity,
 })

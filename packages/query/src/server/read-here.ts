@@ -4,25 +4,27 @@ import { type DatabaseRecord, type Operation, type ResultMeta, valuesOf } from '
 import { damageError, type RequestContext } from '@dbcluster/replica'
 import type { QueryNode } from './components.js'
 import { accountOf } from './count-usage.js'
-import { readNow } from './read-now.js'
+import { type LongWayReason, readNow } from './read-now.js'
 
 /**
  * The short way for a read that has reached the node itself: from a peer, or from a serving process without a lease.
- * @returns undefined unless the replica here is awake and holds a lease, and the read stays on the short way
+ * @returns the answer, or why the read has to take the long way. `asleep` and `damaged` describe the replica here
  */
 export const readHere = (
   node: QueryNode,
   context: RequestContext,
   operation: Extract<Operation, { readonly op: 'query' }>,
   record: DatabaseRecord,
-): { readonly result: unknown; readonly meta: ResultMeta } | undefined => {
+): { readonly result: unknown; readonly meta: ResultMeta } | LongWayReason | 'asleep' | 'damaged' => {
   const { databases, gates, coordinator, network, limits, rawForms } = node
   const { principal, hops, from, request } = context
   const { name } = record
-  const replica = gates.isClosed(name) ? undefined : databases.running(name)
-  if (replica === undefined) return undefined
+  if (gates.isClosed(name)) return 'asleep'
+  const replica = databases.running(name)
+  if (replica === undefined) return 'lease'
   const { leases } = databases.get(name)
-  if (!leases.standing.mayRead(replica.follows ? 'follower' : 'leader') || damageError(record)) return undefined
+  if (!leases.standing.mayRead(replica.follows ? 'follower' : 'leader')) return 'lease'
+  if (damageError(record)) return 'damaged'
   checkLife(principal, (one) => coordinator.record(one))
 
   const lease = {
@@ -33,9 +35,9 @@ export const readHere = (
     integerArguments: settingsOf(record).integerArguments,
     account: hops === 0 ? accountOf(principal, operation.database, record) : undefined,
   }
-  const form = request.raw && rawForms?.[request.raw.form]
+  const form = request.raw && rawForms[request.raw.form]
   const answer = readNow(node, { operation, lease }, form?.values)
-  if (typeof answer === 'string') return undefined
+  if (typeof answer === 'string') return answer
 
   gates.enterAsleep(name, 'query')()
   if (replica.follows) leases.following.onReads(1)

@@ -31,13 +31,13 @@ const [WRITTEN_MAX_BYTES, VALUE_BYTES] = [64 * 1024, 32]
 
 /** Decodes and checks the requests of peers, and encodes the responses. Each request has an operation, or the body of an HTTP request. */
 export class RequestCodec {
-  readonly #forms: RawForms | undefined
+  readonly #forms: RawForms
   readonly #client = createChecker(ClientRequestSchema)
   readonly #forward = createChecker(ForwardRequestSchema)
   readonly #clientHead = createChecker(RawClientHeadSchema)
   readonly #forwardHead = createChecker(RawForwardHeadSchema)
 
-  constructor(forms: RawForms | undefined) {
+  constructor(forms: RawForms) {
     this.#forms = forms
   }
 
@@ -64,7 +64,7 @@ export class RequestCodec {
   encode(response: ClientResponse, request: ClientRequest | undefined, payload: Uint8Array): Uint8Array {
     const raw = response.ok ? this.#rawResultOf(response, request) : undefined
     const encode = isJsonMessage(payload) ? encodeSmall : encodeMessage
-    if (raw === undefined) return encode(this.#forms === undefined ? response : { takesRaw: true, ...response })
+    if (raw === undefined) return encode({ takesRaw: true, ...response })
     const { body, ...result } = raw
     return encodeWithBody({ ...response, result }, body)
   }
@@ -76,13 +76,11 @@ export class RequestCodec {
     if (isRawResult(result)) return result
     if (request?.raw === undefined || request.operation.op !== 'execute') return undefined
     const { rows = [], rowsAffected } = result as WriteResult
-    const body = isSmall(rows) ? this.#forms?.[request.raw.form].written(result as WriteResult, meta) : undefined
+    const body = isSmall(rows) ? this.#forms[request.raw.form].written(result as WriteResult, meta) : undefined
     return body === undefined ? undefined : { body, count: rows.length, rowsAffected }
   }
 
   #requestOf({ form, op, database, ...request }: RawHead, body: string): ClientRequest {
-    // The sender retries after this error, and then sends the operation.
-    if (this.#forms === undefined) throw new DbClusterError('NOT_REPLICA', 'this node reads no bodies of HTTP requests')
     return { operation: this.#forms[form].read(body, { op, database }), raw: { form, body }, ...request }
   }
 }

@@ -1,13 +1,13 @@
 import { manageKeys } from '@dbcluster/admin'
 import { DbClusterError, type Operation, type Principal } from '@dbcluster/protocol'
-import type { NodeComponents } from './components.js'
+import type { QueryComponents } from './components.js'
 
 /**
  * Revokes an API key. A node that is cut off revokes it too, but the majority would go on accepting the key.
  * @throws DbClusterError `OUTCOME_UNKNOWN` on such a node, and the errors of `manageKeys`
  */
 export const revokeKey = async (
-  node: NodeComponents,
+  node: QueryComponents,
   principal: Principal,
   operation: Extract<Operation, { op: 'revokeKey' }>,
 ): ReturnType<typeof manageKeys> => {

@@ -19,23 +19,16 @@ import {
   type Principal,
   type ResultMeta,
 } from '@dbcluster/protocol'
-import {
-  ContentHashes,
-  type DatabaseActivity,
-  type LeaseHolder,
-  type RequestContext,
-  withOwnTimes,
-} from '@dbcluster/replica'
+import { ContentHashes, type LeaseHolder, type RequestContext, withOwnTimes } from '@dbcluster/replica'
 import type { LiveQueries } from '../live/live-queries.js'
 import { PageLogHandOver } from '../sync/hand-over.js'
 import type { PageLogs } from '../sync/page-logs.js'
 import { Admission, type Admitted, IN_PROGRESS_MAX } from './admission.js'
 import { CatchingUp } from './catching-up.js'
-import type { QueryNode } from './components.js'
+import type { QueryComponents, QueryNode } from './components.js'
 import { createNode } from './create-node.js'
 import { BackupAdvice, refuseDamagedWakes } from './damaged-databases.js'
 import { deadlineOf } from './deadline-of.js'
-import { type QueryComponents, withDefaults } from './defaults.js'
 import { isDormant, refuseIfDormant } from './dormancy.js'
 import { failureOf } from './failure.js'
 import { checkForwardedList } from './forwarded-lists.js'
@@ -88,7 +81,7 @@ export class QueryService {
   #draining = false
 
   constructor(given: QueryComponents) {
-    const components = createNode(withDefaults(given))
+    const components = createNode(given)
     this.#node = components
     this.live = components.live
     this.pageLogs = components.pageLogs
@@ -122,11 +115,6 @@ export class QueryService {
   /** A request that another node has forwarded, with the principal that it authenticated. Accept it from members only. */
   handleForward(incoming: IncomingRequest): Promise<Uint8Array> {
     return this.#handle(incoming, (payload) => this.#codec.fromMember(payload))
-  }
-
-  /** @deprecated No node sends requests on `LEASE_PROTOCOL` any more. */
-  async handleLease(_incoming: IncomingRequest): Promise<Uint8Array> {
-    return encodeMessage(null)
   }
 
   /**
@@ -173,11 +161,6 @@ export class QueryService {
   /** Ends the leases on a file, and resolves when no task of this node uses it. Call it before rqlited opens, closes or replaces the file. */
   releaseFile(path: string): Promise<void> {
     return this.#node.databases.release(path)
-  }
-
-  /** @deprecated Use `of` of the gates. */
-  activity(name: string): DatabaseActivity {
-    return this.#node.gates.of(name)
   }
 
   /** Refuses new requests, and resolves when all requests in progress are answered. Idempotent. */

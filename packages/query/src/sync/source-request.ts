@@ -109,7 +109,6 @@ class SourceRequest {
     const { reader, pageLogs, transfersDirectory: spillDirectory } = this.#node
     const [{ path, run }, name] = [fresh.file, this.#name]
     if (this.#versionOf(fresh) === this.#log.version) return undefined
-    if (reader.views === undefined) throw switchedOff()
     await reader.views.pendingCheckpoint(path)
     const job = await this.#log.nextCapture(run, pageLogs.roomFor(name, await sizeOf(path)))
     // Without a trail through the write-ahead log, the capture reads the whole file.

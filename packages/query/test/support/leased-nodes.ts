@@ -1,7 +1,7 @@
 import { DbClusterError, decodeMessage, type LeasePacket, type Operation } from '@dbcluster/protocol'
 import type { HostedReplica } from '@dbcluster/rqlite'
 import { jest } from '@jest/globals'
-import { CREDENTIAL, createWorld, recordOf, type WorldInit } from './world.js'
+import { CREDENTIAL, createWorld, readerWithViews, recordOf, type WorldInit } from './world.js'
 
 export const NAME = 'app_users'
 export const PERIOD_MS = 1_000
@@ -32,10 +32,7 @@ interface Faults {
 }
 
 /** Three nodes whose replicas are doubles. A file holds one number, which is also the version of its data. */
-export const leasedNodes = ({
-  isConnected = true,
-  optional = (_peerId: string): WorldInit['optional'] & {} => ({}),
-} = {}) => {
+export const leasedNodes = ({ optional = (_peerId: string): WorldInit['optional'] & {} => ({}) } = {}) => {
   const files = { leader: 1, follower: 1, third: 1 }
   const raft = { leader: 'leader' as PeerId, term: 2 }
   /** Requests to rqlited, and lease messages other than heartbeats and their responses. */
@@ -65,23 +62,23 @@ export const leasedNodes = ({
     }
     const replica = { client, file: `/${peerId}`, clusterId: 'c'.repeat(32), incarnation: '1', pid: 1 }
     const rows = () => ({ columns: ['a'], count: 1, rows: `[[${files[peerId]}]]` })
-    const reader = {
+    const reader = readerWithViews(() => false, {
       schemaVersion: () => 1,
       applicationId: () => files[peerId],
-      copy: async () => undefined,
+      hiddenRows: () => [],
       read: async () => rows(),
-      readNow: (_job: unknown, times: number[]) => {
+      readNow: (_job, times = []) => {
         times[0] = 3
         return rows()
       },
-    }
+    })
     const world = createWorld({
       peerId,
       records: [record],
       replicas: { [NAME]: replica as unknown as HostedReplica },
       reader,
       optional: optional(peerId),
-      leases: isConnected ? 'withVoters' : 'unconnected',
+      leases: 'withVoters',
     })
     Object.assign(world.components.network, {
       connectedPeers: () =>

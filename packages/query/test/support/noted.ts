@@ -4,7 +4,7 @@ import type { DataOperation, HistoryWrite, LogEntry } from '@dbcluster/protocol'
 import { checkStatements, LocalDatabases, Operations } from '@dbcluster/replica'
 import type { HostedReplica, RqliteParameter, RqliteStatement } from '@dbcluster/rqlite'
 import { dialectOfNetwork } from '../../src/server/planner-of-network.js'
-import { createWorld, recordOf, testReader } from './world.js'
+import { createWorld, readerWithViews, recordOf } from './world.js'
 
 const varint = (value: bigint): number[] =>
   value < 128n ? [Number(value)] : [Number(value & 127n) | 128, ...varint(value >> 7n)]
@@ -54,16 +54,10 @@ export const notedDatabase = (replica: HostedReplica, init: NotedInit) => {
     },
   }
   const record = recordOf('app_users')
-  const reader = testReader()
   const world = createWorld({
     replicas: { app_users: { ...replica, client } },
     records: [record],
-    reader: {
-      read: (...job) => reader.read(...job),
-      schemaVersion: (of) => reader.schemaVersion(of),
-      copy: async () => undefined,
-      ...(init.hasViews && { views: reader.views }),
-    },
+    reader: readerWithViews(() => init.hasViews === true),
   })
   const components = { ...world.node, ...init }
   const databases = new LocalDatabases(components)

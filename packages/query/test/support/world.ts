@@ -17,14 +17,13 @@ import {
   type Principal,
 } from '@dbcluster/protocol'
 import { isJsonMessage } from '@dbcluster/protocol/internal'
-import { FileReader } from '@dbcluster/reader'
+import { FileReader, type PrivateView, ViewFailure } from '@dbcluster/reader'
 import { readerProgram } from '@dbcluster/reader/test-program'
-import { QueryGates } from '@dbcluster/replica'
+import { type DatabaseComponents, QueryGates } from '@dbcluster/replica'
 import type { HostedReplica, RemovedReplica } from '@dbcluster/rqlite'
 import { createSqlPlanner, type SqlPlannerInit } from '@dbcluster/sql'
 import { type QueryComponents, QueryService } from '../../src/index.js'
-import type { NodeComponents } from '../../src/server/components.js'
-import { withDefaults } from '../../src/server/defaults.js'
+import { nodeLeases } from '../../src/server/node-leases.js'
 import { type LoggedLine, recordingLogger } from './logger.js'
 
 export const HERE = 'nodeHere'
@@ -89,7 +88,7 @@ export interface WorldInit {
   readonly nowMs?: () => number
   readonly planner?: SqlPlannerInit
   readonly limits?: Partial<QueryComponents['limits']>
-  /** Components that a node may lack. */
+  /** Components instead of the doubles that do nothing. */
   readonly optional?: Partial<
     Pick<
       QueryComponents,
@@ -106,7 +105,7 @@ export interface WorldInit {
     >
   >
   /** `alone`: each replica reports this node as its only voter, so a lease needs no other node. @default 'alone' */
-  readonly leases?: 'alone' | 'withVoters' | 'unconnected'
+  readonly leases?: 'alone' | 'withVoters'
   /** How far the node has come since its start. @default it has caught up */
   readonly progress?: Partial<Record<'admitted' | 'hasCaughtUp', boolean>>
   readonly requireLevel?: (level: number, feature: string) => void
@@ -123,16 +122,31 @@ export const testReader = (): FileReader => {
   return reader
 }
 
-/** That reader, with private views only while `hasViews` says so. Without them, open transactions take their fallback. */
-export const readerWithViews = (hasViews: () => boolean): QueryComponents['reader'] => ({
+/** A view of a database that views cannot read. */
+const UNSUPPORTED: PrivateView = {
+  run: () => Promise.reject(new ViewFailure('unsupported', 'the test has switched views off')),
+  reset: () => undefined,
+  close: () => undefined,
+}
+
+/** That reader, whose views work only while `hasViews` says so. Without them, open transactions take their fallback. */
+export const readerWithViews = (
+  hasViews: () => boolean,
+  over: Partial<QueryComponents['reader']> = {},
+): QueryComponents['reader'] => ({
   read: (...job) => testReader().read(...job),
+  readNow: (...job) => testReader().readNow(...job),
   readTogether: (...job) => testReader().readTogether(...job),
   rewrite: (...job) => testReader().rewrite(...job),
   schemaVersion: (file) => testReader().schemaVersion(file),
-  copy: async () => undefined,
-  get views() {
-    return (hasViews() ? testReader().views : undefined) as FileReader['views']
+  applicationId: (file) => testReader().applicationId(file),
+  hiddenRows: (...job) => testReader().hiddenRows(...job),
+  isDamaged: (file) => testReader().isDamaged(file),
+  views: {
+    open: (init) => (hasViews() ? testReader().views.open(init) : UNSUPPORTED),
+    pendingCheckpoint: (path) => testReader().views.pendingCheckpoint(path),
   },
+  ...over,
 })
 
 let copies: Copies | undefined
@@ -142,7 +156,13 @@ const testCopies = (): Copies => {
   return copies
 }
 
-const LEASE_MEMORY = { periodMs: 1_000, startsAtMs: 0, confirmed: [], storeConfirmed: () => undefined }
+const LEASE_MEMORY = { periodMs: 1_000, startsAtMs: 0, storePeriod: () => undefined }
+
+const ignore = (): void => undefined
+
+const refuse = (): never => {
+  throw new DbClusterError('INVALID_REQUEST', 'the test has no such component')
+}
 
 /** It inherits from the replica, because tests change their replicas later. */
 const asOnlyVoter = (replica: HostedReplica, peerId: string): HostedReplica => {
@@ -155,8 +175,8 @@ const asOnlyVoter = (replica: HostedReplica, peerId: string): HostedReplica => {
 export interface World {
   readonly service: QueryService
   readonly components: QueryComponents
-  /** The components with their defaults, for the parts behind the service. */
-  readonly node: NodeComponents
+  /** The components for the parts behind the service. */
+  readonly node: QueryComponents & DatabaseComponents
   readonly records: Map<string, DatabaseRecord>
   readonly ensured: string[]
   readonly removed: string[]
@@ -178,7 +198,7 @@ interface AskOver {
 
 export const createWorld = (init: WorldInit = {}): World => {
   const records = new Map((init.records ?? []).map((record) => [record.name, record]))
-  const { leases = 'alone' } = init
+  const { leases = 'alone', nowMs = Date.now } = init
   const keys = new Map<string, KeyRecord>()
   const audited: AuditEntry[] = []
   const [ensured, removed, lines]: [string[], string[], LoggedLine[]] = [[], [], []]
@@ -206,7 +226,7 @@ export const createWorld = (init: WorldInit = {}): World => {
     stopRecord: async () => undefined,
     readFile: async (name, read) => read(init.replicas?.[name]?.file ?? '', new AbortController().signal),
     seeds: { bytes: async () => 0, progress: () => 0.5 },
-    ...(init.isDamaged && { integrity: {} as never }),
+    integrity: { mayRead: () => true, copyAt: async () => undefined } as never,
   }
   const answer = async (request: CallerRequest): Promise<object> => {
     switch (request.kind) {
@@ -218,7 +238,7 @@ export const createWorld = (init: WorldInit = {}): World => {
         return { record, created: true }
       }
       case 'verify':
-        return { verdict: 'damaged', mayCopy: false }
+        return init.isDamaged ? { verdict: 'damaged', mayCopy: false } : { verdict: 'sound', mayCopy: true }
       case 'delete':
         removed.push(request.name)
         records.delete(request.name)
@@ -255,11 +275,13 @@ export const createWorld = (init: WorldInit = {}): World => {
       countDatabases: (app) => components.coordinator.databases(`${app}_`).length,
       records: () => [],
       hasCaughtUp: true,
+      upgradeWait: undefined,
       ...{ certainStop: () => undefined, voteOnSleep: () => undefined },
       ...init.progress,
     },
     network: {
       peerId: init.peerId ?? HERE,
+      notify: ignore,
       multiaddrs: () => [`/ip4/127.0.0.1/tcp/4001/p2p/${HERE}`],
       connectedPeers: () => [...new Set(placed)].filter((peerId) => peerId !== HERE),
       health: (peerId) => ({
@@ -275,7 +297,7 @@ export const createWorld = (init: WorldInit = {}): World => {
         }
         if (init.answer === undefined) throw new DbClusterError('NODE_UNREACHABLE', 'nobody is there')
         const request = isJsonMessage(payload) ? JSON.parse(String(payload)) : decodeMessage(payload)
-        return encodeMessage(await init.answer(peerId, request, options?.signal))
+        return encodeMessage(await init.answer(peerId, request, options?.signal as AbortSignal))
       },
     },
     replicas,
@@ -290,11 +312,27 @@ export const createWorld = (init: WorldInit = {}): World => {
     planner: createSqlPlanner(init.planner),
     limits: { statementsMax: 10_000, resultRowsMax: 100_000, resultBytesMax: 16 * 1024 ** 2, ...init.limits },
     logger: recordingLogger(lines),
-    nowMs: init.nowMs ?? Date.now,
+    nowMs,
+    time: { nowMs, reachedMs: nowMs },
     admission: { ...ADMISSION, ...init.admission },
     // So the tests of all ways to write also show that notes change no result.
     keepsHistory: true,
-    ...(leases !== 'unconnected' && { leaseMemory: LEASE_MEMORY }),
+    leaseMemory: LEASE_MEMORY,
+    backups: undefined,
+    hibernationTimeoutMs: undefined,
+    jobsDirectory: undefined,
+    logs: undefined,
+    remains: undefined,
+    reservationsFile: undefined,
+    sqliteVersion: undefined,
+    rawForms: {} as never,
+    countTraffic: ignore,
+    isMachineBusy: () => false,
+    sync: { maxBytes: 0, retentionMs: 0, count: ignore },
+    maxSizeBytes: 0,
+    inviter: { invite: refuse },
+    monitor: new Proxy({} as never, { get: () => refuse }),
+    usage: { count: ignore, countRequest: ignore },
     ...init.optional,
     audit: { record: (entry) => void audited.push(entry) },
   }
@@ -310,12 +348,14 @@ export const createWorld = (init: WorldInit = {}): World => {
             payload: encodeMessage({ principal: { ...principal, ...over.principal }, hops, request }),
             signal,
           })
-    return decodeMessage(await answer) as ClientResponse
+    const { takesRaw: _, ...response } = decodeMessage(await answer) as ClientResponse & { takesRaw?: true }
+    return response
   }
   const result = async <T>(operation: Operation, over?: Partial<AskOver>): Promise<T> => {
     const response = await ask(operation, over)
     if (response.ok) return response.result as T
     throw response.error
   }
-  return { service, components, node: withDefaults(components), records, ensured, removed, lines, audited, ask, result }
+  const node = { ...components, createLeases: nodeLeases(components) }
+  return { service, components, node, records, ensured, removed, lines, audited, ask, result }
 }

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { ChildExit } from '@dbcluster/base'
-import type { Turns } from '../inline/turns.js'
+import type { TurnBudget } from '../inline/turn-budget.js'
 import { describeExit, isCausedByStatement } from '../process/exit-cause.js'
 import type { InlineView, InlineViews, Moved } from './inline/inline-views.js'
 import type { Mark } from './marked-pages.js'
@@ -48,7 +48,7 @@ export interface PrivateView {
 export interface ViewComponents {
   readonly pool: ViewPool
   readonly inline: InlineViews
-  readonly turns: Turns
+  readonly turn: TurnBudget
 }
 
 /** A view whose connection is only a cache. If its job is costly, or its process is busy or gone, another process builds it again. */
@@ -76,10 +76,10 @@ export class PooledView implements PrivateView {
 
   async run(job: ViewJob): Promise<ViewResult> {
     const untilMs = performance.now() + job.timeLimitMs
-    const { turns } = this.#components
+    const { turn } = this.#components
     const here =
       this.#here &&
-      (turns.hasTime ? this.#runHere(job) : await turns.run(this.#init.path, async () => this.#runHere(job)))
+      (turn.hasTime ? this.#runHere(job) : await turn.run(this.#init.path, async () => this.#runHere(job)))
     if (here !== undefined && !('reason' in here)) return here
     const result = await this.#runInProcess(job, untilMs)
     here?.onResult?.(result)
@@ -87,7 +87,7 @@ export class PooledView implements PrivateView {
   }
 
   #runHere(job: ViewJob): ViewResult | Moved | undefined {
-    const [view, { inline, turns }] = [this.#here, this.#components]
+    const [view, { inline, turn }] = [this.#here, this.#components]
     if (view === undefined) return undefined
     const startedMs = performance.now()
     if (view.mark === undefined) {
@@ -96,7 +96,7 @@ export class PooledView implements PrivateView {
       if (history.length > 1 || history.some(({ sql }) => sql !== 'BEGIN')) return void this.reset()
     }
     const outcome = inline.run(view, job)
-    turns.use(performance.now() - startedMs)
+    turn.use(performance.now() - startedMs)
     this.#mark = view.mark
     if (!('reason' in outcome)) return this.#isTransaction ? outcome : { ...outcome, isInTransaction: false }
     this.reset()

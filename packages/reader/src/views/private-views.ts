@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { DEFAULT_BUDGET_MS } from '../inline/budget.js'
-import { Turns } from '../inline/turns.js'
+import { TurnBudget } from '../inline/turn-budget.js'
 import type { ReaderPoolInit } from '../process/reader-pool.js'
 import { InlineViews } from './inline/inline-views.js'
 import { PooledView, type PrivateView, type PrivateViewInit, type ViewComponents } from './private-view.js'
@@ -21,8 +21,8 @@ export class PrivateViews {
 
   constructor(init: ReaderPoolInit) {
     // Views do not wait behind reads, because their transactions may hold a write lock.
-    const turns = new Turns()
-    this.#components = { pool: new ViewPool(init), inline: new InlineViews(init.budgetMs ?? DEFAULT_BUDGET_MS), turns }
+    const turn = new TurnBudget()
+    this.#components = { pool: new ViewPool(init), inline: new InlineViews(init.budgetMs ?? DEFAULT_BUDGET_MS), turn }
   }
 
   /** Opens a view. That costs nothing until its first job. The caller must close it. */

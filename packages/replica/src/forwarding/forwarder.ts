@@ -70,7 +70,7 @@ export const forward = async (
   const timeoutMs = Math.max(1, Math.ceil(Math.min(context.deadline.leftMs(), withinMs)))
   const request = { operation, raw, timeoutMs: Math.max(1, timeoutMs - ANSWER_MARGIN_MS) }
   const payload = encodeForward(context, request)
-  const signal = network.takesCancelSignal ? (context.deadline.cancelSignal as AbortSignal) : context.deadline.signal
+  const signal = context.deadline.cancelSignal
   let answer: Uint8Array
   try {
     answer = await new Promise((resolve, reject) => {

@@ -13,4 +13,6 @@ export interface RequestContext {
   readonly deadline: Deadline
   /** The request's statements, once they are checked. */
   checked?: readonly Timed[]
+  /** For the log: the last reason why a way of this node did not answer a read. */
+  declined?: string
 }

@@ -81,7 +81,7 @@ export class DatabaseLease {
 
   /** Whether {@link basis} has a result, at a fraction of its cost. */
   mayRead(role: Role): boolean {
-    return this.#held(role) !== undefined && this.#leases.servesReads
+    return this.#held(role) !== undefined
   }
 
   /** Returns the lease's expiry time and heartbeat sessions. Undefined unless this node holds the lease in `role` and has verified its file. */

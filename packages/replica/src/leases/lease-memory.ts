@@ -6,10 +6,8 @@ import type { LeaseConfig } from './core/types.js'
 
 /** The lease settings that a node remembers across restarts. */
 export interface LeaseMemory extends Pick<LeaseConfig, 'periodMs' | 'startsAtMs'> {
-  /** An empty list. @deprecated Not used: all nodes take leases. */
-  readonly confirmed: readonly string[]
-  /** Writes the lease period to disk, unless one is stored already. The node calls this before its first lease message. The argument is ignored. */
-  storeConfirmed(confirmed: readonly string[]): void
+  /** Writes the lease period to disk, unless one is stored already. The node calls this before its first lease message. */
+  storePeriod(): void
 }
 
 /**
@@ -25,11 +23,11 @@ export const openLeaseMemory = async (file: string, periodMs: number, logger: Lo
     )
   if (storedMs > 0 && storedMs < periodMs) await store()
   // Create the file at the first lease, not at startup. A starting node must change no files if its release proves too new for the network.
-  const storeConfirmed = (): void => {
+  const storePeriod = (): void => {
     if (storedMs === 0) void store()
   }
   const startsAtMs = monotonicMs() + Math.max(periodMs, storedMs)
-  return { periodMs, startsAtMs, confirmed: [], storeConfirmed }
+  return { periodMs, startsAtMs, storePeriod }
 }
 
 const readLongestPeriodMs = async (file: string): Promise<number> => {

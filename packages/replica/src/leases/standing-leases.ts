@@ -72,14 +72,9 @@ export class StandingLeases {
     return this.#core.holder.held(name, this.#use())
   }
 
-  /** Whether a lease that this node holds may serve reads. */
-  get servesReads(): boolean {
-    return true
-  }
-
   /** Returns a lease's expiry time, and the ids of the heartbeat sessions that keep it valid. Serve no reads if the result is undefined. */
   basis(name: string): Basis | undefined {
-    return this.servesReads ? this.#core.holder.basis(name) : undefined
+    return this.#core.holder.basis(name)
   }
 
   /** Returns the expiry time of each voter's promises to this node. The keys are the ids (`epoch`) of the heartbeat sessions, one per voter. */

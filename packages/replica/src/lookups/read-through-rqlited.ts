@@ -10,7 +10,7 @@ import type { Reads, RowsOutcome } from '../reads/read.js'
 import { READ_VERSION } from '../reads/schema.js'
 
 /**
- * Sends reads to rqlited. Use this fallback only if the SQLite file is damaged or the node's reader lacks a feature.
+ * Sends reads to rqlited. Use this fallback only if the SQLite file is damaged, or the reader cannot bind an argument.
  * A read inside rqlited cannot be cancelled, and has no memory limit.
  * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
  */

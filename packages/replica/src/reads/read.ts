@@ -1,8 +1,8 @@
 import { DbClusterError, type JsonRows, LIMITS, type RowsResult, toDbClusterError } from '@dbcluster/protocol'
-import type { Caller, ReadFailure, ReadJob, ReadStatement, ReadsJob } from '@dbcluster/reader'
+import type { Abortable, FileReader, ReadFailure, ReadJob, ReadStatement, ReadsJob } from '@dbcluster/reader'
 import { statementError } from '@dbcluster/rqlite'
 import type { CheckedStatement } from '../check-statements.js'
-import type { DatabaseComponents, QueryLimits } from '../components.js'
+import type { QueryLimits } from '../components.js'
 import { explainMarker, tooLarge, withoutIndex } from '../failures.js'
 import type { HeldLease } from '../leases/read-lease.js'
 import { noteOwnTimes } from '../own-time.js'
@@ -26,13 +26,9 @@ export type ReadSource = (reads: Reads) => Promise<readonly RowsOutcome[] | unde
 
 /** The reader, the result limits and the deadline for a read. */
 export interface ReadContext {
-  /** Runs statements on the SQLite file. A method returns undefined if this reader cannot serve the read. */
-  readonly reader: {
-    read(task: ReadJob, caller: Caller, times: number[]): Promise<JsonRows | undefined>
-    readTogether?: DatabaseComponents['reader']['readTogether']
-  }
+  readonly reader: Pick<FileReader, 'read' | 'readTogether'>
   readonly limits: Pick<QueryLimits, 'resultRowsMax' | 'resultBytesMax'>
-  readonly deadline: Caller
+  readonly deadline: Abortable
 }
 
 /**
@@ -56,11 +52,11 @@ export const read = async (
         deadline,
         times,
       )
-      return rows && [withinValues(rows, limits.rowsMax)]
+      return [withinValues(rows, limits.rowsMax)]
     }
     const task = { file, statements, limits, stopsAtFailure }
-    const outcomes = await reader.readTogether?.(schema === undefined ? task : { schema, ...task }, deadline, times)
-    return outcomes?.map((outcome) => ('failure' in outcome ? { error: sqliteError(outcome.failure) } : outcome))
+    const outcomes = await reader.readTogether(schema === undefined ? task : { schema, ...task }, deadline, times)
+    return outcomes.map((outcome) => ('failure' in outcome ? { error: sqliteError(outcome.failure) } : outcome))
   } catch (error) {
     if (!isReadFailure(error)) throw toDbClusterError(error)
     return failedRead(error, limits)

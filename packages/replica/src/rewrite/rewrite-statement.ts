@@ -16,8 +16,7 @@ export const rewriteStatement = async (
   { dialect, ...context }: RewriteContext & { readonly dialect: Dialect },
 ): Promise<ReturnType<typeof rewriteForRqlited>> => {
   const { schema, moment } = context
-  if (reader.rewrite === undefined || !isLongRewrite(plan, schema))
-    return rewriteForRqlited({ plan, args }, dialect, context)
+  if (!isLongRewrite(plan, schema)) return rewriteForRqlited({ plan, args }, dialect, context)
   const { app: tenant } = splitInternalName(database.name)
   const job = {
     file: { path: database.name, run: '', tenant, isReadOnce: true, isImmutable: true },

@@ -237,7 +237,7 @@ export class OpenTransaction {
     this.#journal.check(writes)
     if (writes.length > 0) await this.takeWriteLock(execution)
     if (this.#unchanged !== undefined) return
-    const checkpoint = this.hasWriteLock ? undefined : execution.reader.views?.pendingCheckpoint(this.database.path)
+    const checkpoint = this.hasWriteLock ? undefined : execution.reader.views.pendingCheckpoint(this.database.path)
     if (checkpoint !== undefined) await execution.deadline.wait(checkpoint)
     this.#unchanged = new UnchangedData(this.database)
     await this.#view.open(execution)

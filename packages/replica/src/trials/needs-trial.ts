@@ -23,8 +23,7 @@ export const needsTrial = async (
   given: readonly CheckedStatement[],
   guards: readonly boolean[] = [],
 ): Promise<boolean> => {
-  const { foreignKeys, reader } = execution
-  if (reader.views === undefined) return false
+  const { foreignKeys } = execution
   const statements = given.filter((_, at) => guards[at] !== true)
   // A request that mixes reads and writes needs a trial, so that an oversized read result is detected before any write is applied.
   if (statements.some(({ plan, assert }) => plan.kind === 'read' && !plan.explain && assert !== true)) return true

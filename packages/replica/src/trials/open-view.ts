@@ -5,14 +5,12 @@ import { fileInUse, OWN_LIMITS } from '../reads/read.js'
 
 /**
  * Opens a private view of the local replica. The caller must close the view.
- * @returns undefined if the node's reader does not support private views
  * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
  */
 export const openView = async (
   { database, deadline, reader, foreignKeys, transfersDirectory }: Execution,
   replaySteps: () => readonly ViewStep[],
-): Promise<PrivateView | undefined> => {
-  if (reader.views === undefined) return undefined
+): Promise<PrivateView> => {
   const { file, released } = await database.leaseForWrite('weak', deadline)
   if (released.aborted) throw fileInUse('rqlited needs the file')
   const tenant = splitInternalName(database.name).app
@@ -33,7 +31,6 @@ export const inspect = async (
   timeLimitMs: number,
 ): Promise<readonly ViewOutcome[]> => {
   const view = await openView(execution, () => [])
-  if (view === undefined) return []
   try {
     const running = view.run({ steps, stopsAtFailure: false, limits: OWN_LIMITS, timeLimitMs })
     return (await execution.deadline.wait(running.catch(() => undefined)))?.outcomes ?? []

@@ -53,7 +53,7 @@ const runTrial = async (rewriter: Rewriter): Promise<readonly StatementOutcome[]
     const view = await openView(execution, () => (transaction ? [BEGIN] : []))
     try {
       const steps = await mapInSlices(sent, (statement) => stepOf(statement, false, execution.database.time.nowMs()))
-      const result = view && (await runOnView(execution, view, { steps, timed: sent, stopsAtFailure: transaction }))
+      const result = await runOnView(execution, view, { steps, timed: sent, stopsAtFailure: transaction })
       if (result === undefined) return undefined
       const outcomes = result.outcomes.map((outcome, at) => outcomeOnView(sent[at] as CheckedStatement, outcome))
       if (isLast || !learns(rewriter, sent, { outcomes, transaction })) return result.isEstimate ? undefined : outcomes
@@ -61,7 +61,7 @@ const runTrial = async (rewriter: Rewriter): Promise<readonly StatementOutcome[]
       // Retry with a new view after `SQLITE_BUSY_SNAPSHOT`, which means that the view's snapshot of the database is gone.
       if (isLast || toDbClusterError(error).code !== 'SQLITE_BUSY_SNAPSHOT') throw error
     } finally {
-      view?.close()
+      view.close()
     }
   }
 }

@@ -9,7 +9,7 @@ import {
   type WriteResult,
 } from '@dbcluster/protocol'
 import { startReplica, type TestReplica } from '@dbcluster/query/test-rqlited'
-import { createWorld, recordOf, testReader, type World } from '@dbcluster/query/test-world'
+import { createWorld, readerWithViews, recordOf, testReader, type World } from '@dbcluster/query/test-world'
 import { ReadFailure } from '@dbcluster/reader'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 
@@ -32,15 +32,11 @@ beforeAll(async () => {
   world = createWorld({
     replicas: { app_users: rqlited.replica },
     records: [recordOf('app_users')],
-    reader: {
+    reader: readerWithViews(() => reading.hasViews, {
+      readNow: () => 'statement',
       read: async (job, caller) => (job.schema ? undefined : checkFile()) ?? reader.read(job, caller),
       readTogether: async (job, caller) => (job.schema ? undefined : checkFile()) ?? reader.readTogether(job, caller),
-      schemaVersion: (file) => reader.schemaVersion(file),
-      copy: async () => undefined,
-      get views() {
-        return (reading.hasViews ? reader.views : undefined) as typeof reader.views
-      },
-    },
+    }),
   })
 })
 afterAll(async () => {

@@ -7,8 +7,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
+import { monotonicMs } from '@dbcluster/base'
 import type { ClientResponse, Logger } from '@dbcluster/protocol'
-import { type GrantedLease, monotonicMs } from '@dbcluster/query'
+import type { GrantedLease } from '@dbcluster/query'
 import { buildProgram, readerProgram } from '@dbcluster/reader/test-program'
 import { afterEach, beforeAll, beforeEach, expect, it, jest } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
@@ -80,7 +81,13 @@ const create = (processes: number, port = 0): ServingProcesses => {
       debug: false,
     },
     {
-      query: { answer: () => ({ response: answer(), cancel: log }), grant: async () => grant },
+      query: {
+        answer: () => ({ response: answer(), cancel: log }),
+        grant: async () => grant,
+        leases: { renew: log } as never,
+      },
+      ledger: { add: log },
+      whyCutOff: () => undefined,
       peerId: 'node',
       logger,
     },

@@ -16,8 +16,8 @@ import type { KnownSchema } from './known-schema.js'
 import { guardRowids, mayComputeRowid, mentionsLastRowid, refuseLastRowid } from './last-rowid.js'
 import { withRandomRows } from './random-per-row.js'
 import { rewrite } from './rewrite.js'
-import { Slots } from './slots.js'
 import { MAY_BE_RANDOM } from './volatile-names.js'
+import { VolatileParameters } from './volatile-parameters.js'
 import { type ConnectionPast, type DeterminismContext, writePolicy } from './write-policy.js'
 
 /**
@@ -66,7 +66,7 @@ export const rewritten = (
   { plan, args }: Statement,
   context: DeterminismContext,
   way: 'literals' | 'rows' | 'slots',
-): DeterministicStatement & { readonly slots?: Slots } => {
+): DeterministicStatement & { readonly slots?: VolatileParameters } => {
   if (plan.explain || plan.kind === 'pragma-read') return { plan, args, randomBytes: 0 }
   const unlimited = withoutLimit(plan, context.schema)
   if (unlimited !== undefined) {
@@ -80,7 +80,7 @@ export const rewritten = (
   const drawn = draws ? withRandomRows({ plan: completed, args }, context, way === 'literals') : undefined
   const ready =
     drawn === undefined ? { plan: completed, args } : { plan: withText(completed, drawn.sql), args: drawn.args }
-  const slots = way === 'slots' && drawn === undefined ? new Slots(completed.sql) : undefined
+  const slots = way === 'slots' && drawn === undefined ? new VolatileParameters(completed.sql) : undefined
   if (slots !== undefined) slots.isReusable = !usesArguments
   const settled = isVolatile ? withoutVolatile(ready, context, slots) : completed.sql
   const guarded = mayComputeRowid(plan, context.schema)
@@ -100,7 +100,11 @@ export const rewritten = (
 const hasRows = ({ kind, verb, sql }: StatementPlan): boolean =>
   kind !== 'ddl' || (verb === 'CREATE TABLE' && isFromQuery(parse(sql)))
 
-const withoutVolatile = ({ plan, args }: Statement, context: DeterminismContext, slots?: Slots): string => {
+const withoutVolatile = (
+  { plan, args }: Statement,
+  context: DeterminismContext,
+  slots?: VolatileParameters,
+): string => {
   const tree = parse(plan.sql)
   if (plan.kind === 'ddl' && !isFromQuery(tree)) return defineDeterministically(tree, context)
   const sql = rewrite(tree, writePolicy(tree, { plan, args }, context, slots), tree.root, namedByText(tree))

@@ -1,10 +1,9 @@
 import { fromHex } from '@exodus/bytes/hex.js'
 import { asciiLower, nameOf, quoteString } from '../identifier.js'
 import { significantTokens } from '../lexer.js'
-import { applyEdits } from '../syntax/edits.js'
-import { tryParse } from '../syntax/parse.js'
 import { withoutRewrites } from '../syntax/stored-form.js'
 import type { Token } from '../token.js'
+import { withSingleQuotes } from '../upgrader/quoted-defaults.js'
 import type { SchemaRow } from './schema-row.js'
 
 /*
@@ -112,15 +111,4 @@ const originalAt = (sql: string, tokens: readonly Token[], at: number): string |
   }
   const value = nameOf(sql, text)
   return value.startsWith(PATHS.default) ? withSingleQuotes(value.slice(PATHS.default.length)) : undefined
-}
-
-/** Earlier releases accepted `DEFAULT (datetime("now"))`. SQLite would not open an export with that. */
-const withSingleQuotes = (original: string): string => {
-  if (!original.includes('"')) return original
-  const prefix = 'SELECT '
-  const tree = tryParse(prefix + original)
-  if (tree === undefined) return original
-  const texts = tree.all('column').filter(({ from, end }) => end - from === 1 && tree.text(from).startsWith('"'))
-  const edits = texts.map((text) => ({ ...tree.span(text), text: quoteString(tree.writtenName(text)) }))
-  return applyEdits(tree.sql, edits).slice(prefix.length)
 }

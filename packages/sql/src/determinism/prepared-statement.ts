@@ -4,7 +4,7 @@ import type { StatementPlan } from '../plan.js'
 import type { KnownSchema } from './known-schema.js'
 import { mentionsLastRowid } from './last-rowid.js'
 import { type DeterministicStatement, deterministicStatement, rewritten } from './make-deterministic.js'
-import type { Fill } from './slots.js'
+import type { Fill } from './volatile-parameters.js'
 import type { DeterminismContext } from './write-policy.js'
 
 /** A longer text is seldom sent twice. */

@@ -7,8 +7,8 @@ import type { Source } from '../syntax/source.js'
 import type { KnownSchema } from './known-schema.js'
 import { nowFormOf, timeText } from './now.js'
 import type { Policy } from './policy.js'
-import type { Slots, Sources } from './slots.js'
 import { refuse } from './volatile.js'
+import type { Sources, VolatileParameters } from './volatile-parameters.js'
 
 /** What the statements before, in the same transaction, have surely set on every replica. */
 export interface ConnectionPast {
@@ -39,8 +39,6 @@ export interface DeterminismContext {
   readonly randomNeeds?: ReadonlyMap<number, number> | undefined
   /** Leaves `random()` and its like to SQLite, for a statement that runs on a private view only. @default false */
   readonly keepsRandom?: boolean | undefined
-  /** @deprecated It has no effect. */
-  readonly level?: number | undefined
 }
 
 /** Largest sum of bytes that `randomblob` calls of one statement are replaced by: they travel as literals. */
@@ -52,7 +50,7 @@ export const writePolicy = (
   source: Source,
   { plan, args }: BoundPlan,
   context: DeterminismContext,
-  slots?: Slots,
+  slots?: VolatileParameters,
 ): Policy => {
   const { past = NO_PAST, keepsRandom = false } = context
   const usesRequest = (): void => {

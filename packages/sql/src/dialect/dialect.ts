@@ -6,13 +6,13 @@ import { MAY_BE_RANDOM } from '../determinism/volatile-names.js'
 import { asciiLower } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
 import { refusal } from '../refusals.js'
+import { renewIndexes } from '../upgrader/stale-indexes.js'
 import { VectorArguments } from '../vectors/vector-arguments.js'
 import { type Engine, isOlder, OLDEST_ENGINE, unsupported } from './engine.js'
 import { mayFindFalseNull } from './errors.js'
 import { checkHiddenDefaults } from './hidden-defaults.js'
 import { MAY_LACK, mayDiffer, shapeOf } from './quick-tests.js'
 import { type Rewritten, rewriteStatement } from './rewrite-statement.js'
-import { renewIndexes } from './stale-indexes.js'
 import type { Evaluate } from './statement.js'
 import { missingCall, unusableViews, usedView } from './unusable-definitions.js'
 
@@ -21,8 +21,6 @@ export interface DialectInit {
   /** What all rqliteds can do that may run a statement. It is called only for statements that may depend on it. */
   readonly engine: () => Engine
   readonly evaluate: Evaluate
-  /** @deprecated It has no effect. */
-  readonly level?: () => number | undefined
 }
 
 /** The parser of SQLite 3.45 has a stack of 100 entries. A subquery takes up to 9 of them. */

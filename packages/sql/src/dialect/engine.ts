@@ -39,7 +39,7 @@ const rank = (version: string): number => {
   return (major * 1_000 + minor) * 1_000 + patch
 }
 
-/** The version of rqlite with the options of its SQLite, as a node announces them: `8.43.4+math`. Older nodes would refuse a new field. */
+/** The version of rqlite with the options of its SQLite, as a node announces them: `8.43.4+math`. */
 export const announceBuild = (rqliteVersion: string, options: readonly string[]): string =>
   options.length === 0 ? rqliteVersion : `${rqliteVersion}+${options.join('.')}`
 

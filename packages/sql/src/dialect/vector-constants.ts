@@ -23,7 +23,7 @@ export const foldVector = (statement: Statement, call: Expression): boolean => {
   const { tree } = statement
   const [operand, second] = call.operands
   if (!/^vector(?:32)?$/.test(call.name) || operand === undefined || second !== undefined) return false
-  // Leave DDL alone. Nodes must sometimes recreate a schema object, and release 0.4 (level 4) cannot if a call in it was replaced.
+  // Definitions keep their calls, so that all stored ones have one form.
   if (/^(?:create|alter)/.test(tree.root.kind)) return false
   let [isConstant, zeros, arrays] = [true, 0, 0]
   walk(operand.node, (node) => {

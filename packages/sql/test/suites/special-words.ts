@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
+import { deterministicStatement } from '../../src/determinism/make-deterministic.js'
 import {
   bind,
   createSqlPlanner,
-  deterministicStatement,
   originalDefinition,
   redefine,
   refusingSqliteFaults,

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto'
 import type { SqlArgs } from '@dbcluster/protocol'
+import { deterministicStatement } from '../../src/determinism/make-deterministic.js'
 import {
   bind,
   type DeterminismContext,
-  deterministicStatement,
   type KnownSchema,
   knownSchemaOf,
   planStatement,

@@ -10,7 +10,7 @@ interface Waiting {
 }
 
 /** Bounds the time of all reads in one turn of the event loop. Further reads wait for a later turn, in the order of their arrival. */
-export class Turns {
+export class TurnBudget {
   #usedMs = 0
   #waiting: Waiting[] = []
   #isEndAwaited = false

@@ -17,7 +17,7 @@ export type Fill = (sources: Sources) => SqlArgument
 const SLOTS_MAX = 1_000
 
 /** Collects the places of times and random values during a rewrite. They become parameters behind those of the caller. */
-export class Slots {
+export class VolatileParameters {
   readonly fills: Fill[] = []
   /** False if the rewritten text holds only for this request, because it has a value or depends on an argument. */
   isReusable = true
