@@ -9,7 +9,8 @@ import { type InlineJob, InlineReads } from './inline/inline-reads.js'
 import type { MoveReason } from './inline/moves.js'
 import { TurnBudget } from './inline/turn-budget.js'
 import { PageChecks } from './page-checks.js'
-import { ReaderPool, type ReaderPoolInit } from './process/reader-pool.js'
+import type { ReaderPoolInit } from './process/process-pool.js'
+import { ReadScheduler } from './process/read-scheduler.js'
 import { ReadFailure } from './read-failure.js'
 import type { RewriteJob, RewriteOutcome } from './rewrite-job.js'
 import type { Times } from './times.js'
@@ -28,12 +29,12 @@ export class FileReader {
   readonly #inline = new InlineReads()
   readonly #turn = new TurnBudget()
   readonly #pages = new PageChecks()
-  readonly #pool: ReaderPool
+  readonly #scheduler: ReadScheduler
 
   constructor(init: ReaderPoolInit) {
     this.#budgetMs = init.budgetMs ?? DEFAULT_BUDGET_MS
     this.#needsRealTexts = isOlder(init.writerVersion, '3.53.0')
-    this.#pool = new ReaderPool(init)
+    this.#scheduler = new ReadScheduler(init)
     this.views = new PrivateViews(init)
   }
 
@@ -49,11 +50,11 @@ export class FileReader {
   /** @throws ReadFailure `sqlite`, `rows`, `bytes`, `unsupported`, `moved`; the reason of the caller's signal when it is aborted */
   read(given: ReadJob, caller: Abortable, times?: Times): Promise<JsonRows> {
     const job = this.#forWriter(given)
-    if (job.file.isReadOnce === true) return this.#pool.read(job, caller.signal, times)
+    if (job.file.isReadOnce === true) return this.#scheduler.read(job, caller.signal, times)
     return this.#turn.run(job.file.path, async () => {
       const rows = this.#readOne(job, times)
       if (typeof rows !== 'string') return rows
-      const result = await this.#pool.read(job, caller.signal, times)
+      const result = await this.#scheduler.read(job, caller.signal, times)
       if (rows === 'new') void this.#admit(job.file, [job.statement])
       return result
     })
@@ -68,7 +69,7 @@ export class FileReader {
     return this.#turn.run(job.file.path, async () => {
       const results = this.#readHere({ budgetMs: this.#budgetMs, times, ...job })
       if (typeof results !== 'string') return results
-      const outcomes = await this.#pool.read(job, caller.signal, times)
+      const outcomes = await this.#scheduler.read(job, caller.signal, times)
       if (results === 'new') void this.#admit(job.file, job.statements)
       return outcomes
     })
@@ -76,7 +77,7 @@ export class FileReader {
 
   /** Lets a reader process rewrite a long statement. @throws ReadFailure `killed`, `unavailable`; the reason of the caller's signal @internal */
   rewrite(job: RewriteJob, caller: Abortable): Promise<RewriteOutcome> {
-    return this.#pool.read(job, caller.signal)
+    return this.#scheduler.read(job, caller.signal)
   }
 
   /** Changes with each change of the schema. @throws ReadFailure `moved` */
@@ -112,20 +113,20 @@ export class FileReader {
     this.#turn.release(path)
     this.#inline.files.release(path)
     this.views.release(path)
-    return this.#pool.release(path)
+    return this.#scheduler.release(path)
   }
 
   /** Closes all files and ends all processes. */
   async close(): Promise<void> {
     this.#turn.release()
     this.#inline.files.closeAll()
-    await Promise.all([this.views.close(), this.#pool.close()])
+    await Promise.all([this.views.close(), this.#scheduler.close()])
   }
 
   /** It follows a read that has ended, so a text that never compiles costs no second process. Never rejects. */
   async #admit(file: DatabaseFile, statements: ReadsJob['statements']): Promise<void> {
     for (const statement of statements)
-      await this.#inline.admit(file.path, statement, () => this.#pool.timeCompilation(file, statement.sql))
+      await this.#inline.admit(file.path, statement, () => this.#scheduler.timeCompilation(file, statement.sql))
   }
 
   #forWriter(job: ReadJob): ReadJob {

@@ -5,7 +5,7 @@ import type { RowsResult } from '@dbcluster/protocol'
 import { valuesOf } from '@dbcluster/protocol'
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals'
 import { FileReader, type ReadsJob } from '../src/index.js'
-import { ReaderPool } from '../src/process/reader-pool.js'
+import { ReadScheduler } from '../src/process/read-scheduler.js'
 import { readerProgram } from './support/reader-program.js'
 import { WrittenFile } from './support/written-file.js'
 
@@ -262,7 +262,7 @@ describe('reads of many files', () => {
     })
 
     it('fill one process after the other, and then close the files of the oldest reads', async () => {
-      const pool = new ReaderPool({ program, processesMax: 2 }, 16)
+      const pool = new ReadScheduler({ program, processesMax: 2 }, 16)
       for (const { file } of files)
         await pool.read({ file, statement: { sql: NUMBER, params: [] }, limits: LIMITS }, new AbortController().signal)
       const isOpen = files.map(({ file }) => holdersOf(file.path).length > 0)
@@ -309,7 +309,7 @@ describe('several reads together', () => {
     const outcomes = await together(sqls, more).catch(failure)
     expect(readerPids().some((pid) => !before.includes(pid))).toBe(where === 'in a process')
     expect(written.checkpoint()).toEqual({ busy: 0 })
-    const pool = new ReaderPool({ program, processesMax: 1 })
+    const pool = new ReadScheduler({ program, processesMax: 1 })
     const statements = sqls.map((sql) => ({ sql, params: [] }))
     const job = { file: written.file, statements, limits: LIMITS, stopsAtFailure: false, ...more }
     const expected = await pool.read(job, new AbortController().signal).catch(failure)

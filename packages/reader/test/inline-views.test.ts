@@ -1,18 +1,18 @@
 import { afterAll, afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
 import { FileReader, type PrivateView, type ViewStep } from '../src/index.js'
-import { ViewPool } from '../src/views/view-pool.js'
+import { ViewScheduler } from '../src/views/view-scheduler.js'
 import { readerProgram } from './support/reader-program.js'
 import { WrittenFile } from './support/written-file.js'
 
 // With the usual budget, a busy machine would move some cheap jobs.
 const reader = new FileReader({ program: readerProgram(), processesMax: 2, budgetMs: 200 })
-let inProcess: jest.SpiedFunction<ViewPool['acquire']>
+let inProcess: jest.SpiedFunction<ViewScheduler['acquire']>
 let written: WrittenFile
 beforeEach(() => {
   written = new WrittenFile()
   written.write(`CREATE TABLE t (id INTEGER PRIMARY KEY, x UNIQUE); INSERT INTO t VALUES (1, 1), (2, 2);
     CREATE TABLE child (parent REFERENCES t); INSERT INTO child VALUES (1)`)
-  inProcess = jest.spyOn(ViewPool.prototype, 'acquire')
+  inProcess = jest.spyOn(ViewScheduler.prototype, 'acquire')
 })
 afterEach(async () => {
   await reader.release(written.file.path)

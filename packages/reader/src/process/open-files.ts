@@ -7,7 +7,7 @@ const VALUE_MAX_BYTES = 64 * 1024 * 1024
 /** SQLite's page cache for the file that is being read, and for each of the others. */
 const CACHE_KIB = { current: 2_000, other: 32 } as const
 
-/** The files that a reader process has open. Opening one costs ten times as much as a short read. The pool limits their number. */
+/** The files that a reader process has open. Opening one costs ten times as much as a short read. The scheduler limits their number. */
 export class OpenFiles {
   readonly #byPath = new Map<string, Connection>()
   readonly #firstOpens = new FirstOpens((path) => this.close(path))

@@ -1,11 +1,9 @@
-import { Child, LruMap, type NoMethods } from '@dbcluster/base'
+import { LruMap } from '@dbcluster/base'
 import { ReadFailure } from '../read-failure.js'
 import type { Times } from '../times.js'
-import { describeExit, isCausedByStatement } from './exit-cause.js'
 import { type Outcome, type ReaderMethods, type ReadResponse, SLOW_READ_MS, type Task } from './messages.js'
+import { PoolProcess } from './pool-process.js'
 
-/** Rows pass through the heap of a process. */
-const HEAP_MIB = 256
 /** A process cannot close a file during a read. It is killed if that read takes this much more processor time. */
 const CLOSE_LIMIT_MS = 500
 
@@ -23,54 +21,30 @@ export interface Job {
   isWanted: boolean
 }
 
-/** What a {@link ReaderProcess} needs of its pool. */
+/** What a {@link ReaderProcess} needs of its scheduler. */
 export interface ReaderProcessInit {
   readonly program: string
   readonly filesMax: number
   /** Called after each response. @param skipped the process has not run this job */
   onResponse(skipped: Job | undefined): void
-  /**
-   * @param unanswered in the order in which the process had them. The first one was running
-   * @param failure of that one, if it is not tried again
-   */
-  onEnd(unanswered: readonly Job[], failure: ReadFailure): void
 }
 
 /** One reader process as its parent sees it: the reads that it has got, and the files that it has open. */
-export class ReaderProcess {
+export class ReaderProcess extends PoolProcess<ReaderMethods> {
   readonly #init: ReaderProcessInit
-  readonly #child: Child<ReaderMethods, NoMethods>
   /** By the id of the attempt, in the order in which the process reads them. The first one is running. */
   readonly #jobs = new Map<number, Job>()
   readonly #files: LruMap<true>
   #lastId = 0
   /** When the first of the jobs began. */
   #sinceMs = 0
-  /** Resolves when the process has started, or has ended. */
-  readonly #started: Promise<unknown>
-  #hasStarted = false
   /** Called at the next response. */
   #onProgress: (() => void) | undefined
 
   constructor(init: ReaderProcessInit) {
-    const nodeOptions = [`--max-old-space-size=${HEAP_MIB}`]
+    super(init.program, 'reads')
     this.#init = init
-    this.#child = new Child<ReaderMethods, NoMethods>({ kind: 'worker', program: init.program, nodeOptions }, {})
-    this.#files = new LruMap(init.filesMax, { onEvict: (_, path) => this.#child.channel.notify('close', path) })
-    this.#started = this.#child.channel.request('close', '').then(() => {
-      this.#hasStarted = !this.#child.channel.isClosed
-    })
-    // In a batch with a read, the response would wait for that read.
-    this.#child.channel.flush()
-    void this.#child.exited.then((exit) => {
-      const reason = this.#hasStarted && isCausedByStatement(exit) ? 'killed' : 'unavailable'
-      init.onEnd(this.#takeJobs(0), new ReadFailure(reason, `its process ${describeExit(exit)}`))
-    })
-    this.#child.unref()
-  }
-
-  get exited(): Promise<unknown> {
-    return this.#child.exited
+    this.#files = new LruMap(init.filesMax, { onEvict: (_, path) => this.child.channel.notify('close', path) })
   }
 
   get jobCount(): number {
@@ -101,7 +75,7 @@ export class ReaderProcess {
 
   /** Gives an idle process its next reads. */
   send(batch: readonly Job[]): void {
-    const { channel } = this.#child
+    const { channel } = this.child
     this.#sinceMs = performance.now()
     for (const { file } of batch.map(({ read }) => read)) {
       // Such a read takes no lock and leaves the file closed, so rqlited need not wait for it.
@@ -119,18 +93,13 @@ export class ReaderProcess {
     channel.flush()
   }
 
-  /** Takes back the reads that wait behind the running one. */
-  takeWaiting(): readonly Job[] {
-    return this.#takeJobs(1)
-  }
-
   /** Fails the reads of a file. Resolves when the process has closed it, or has ended. */
   async release(path: string): Promise<void> {
     for (const job of this.#jobs.values()) if (job.read.file.path === path) job.settle(released(path))
     if (!this.has(path)) return
     this.#files.delete(path)
-    const closed = this.#child.channel.request('close', path).catch(() => this.exited)
-    await this.#child.killUnless<unknown>(closed, CLOSE_LIMIT_MS)
+    const closed = this.child.channel.request('close', path).catch(() => this.ended)
+    await this.child.killUnless<unknown>(closed, CLOSE_LIMIT_MS)
   }
 
   /** Kills the process unless the running read ends soon. Its start does not count: the next process would need that time too. */
@@ -139,16 +108,11 @@ export class ReaderProcess {
     const answered = new Promise<void>((resolve) => {
       this.#onProgress = resolve
     })
-    void this.#started.then(() => this.#child.killUnless(answered, ABANDONED_LIMIT_MS, onKill))
+    void this.started.then(() => this.child.killUnless(answered, ABANDONED_LIMIT_MS, onKill))
   }
 
-  /** @returns the reads that it has not answered */
-  kill(): readonly Job[] {
-    this.#child.kill()
-    return this.#takeJobs(0)
-  }
-
-  #takeJobs(from: number): readonly Job[] {
+  /** Takes back its unanswered reads, in their order. @param from 1 leaves the running one */
+  takeJobs(from: number): readonly Job[] {
     if (from === 0) this.#onProgress?.()
     const taken = [...this.#jobs].slice(from)
     for (const [id] of taken) this.#jobs.delete(id)

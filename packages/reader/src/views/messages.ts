@@ -1,9 +1,7 @@
+import type { PoolMethods } from '../process/pool-process.js'
 import type { Mark } from './marked-pages.js'
 import type { ViewJob, ViewResult, ViewSource, ViewStep } from './types.js'
 import type { ViewFailureReason } from './view-failure.js'
-
-/** The command-line argument that makes a reader process hold private views. */
-export const VIEWS = 'views'
 
 /** A job for the view with this id, which the parent chooses. */
 export interface ViewRequest {
@@ -29,14 +27,7 @@ export type ViewResponse =
   | { readonly type: 'unknown' }
 
 /** The methods of a process that holds views. */
-export interface ViewMethods {
-  run(request: ViewRequest): ViewResponse
-  close(id: string): void
-}
-
-/** The methods of its parent. */
-export interface ViewParentMethods {
-  ready(): void
-  /** The process has grown, and WebAssembly never returns memory. The parent ends it after the present job. */
-  retire(): void
+export interface ViewMethods extends PoolMethods {
+  /** `hasGrown`: WebAssembly never returns memory, so the parent should end the process. */
+  run(request: ViewRequest): ViewResponse & { readonly hasGrown: boolean }
 }

@@ -1,14 +1,13 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
-import type { ChildExit } from '@dbcluster/base'
 import type { TurnBudget } from '../inline/turn-budget.js'
-import { describeExit, isCausedByStatement } from '../process/exit-cause.js'
+import type { ProcessEnd } from '../process/pool-process.js'
 import type { InlineView, InlineViews, Moved } from './inline/inline-views.js'
 import type { Mark } from './marked-pages.js'
 import type { ViewResponse } from './messages.js'
 import type { ViewJob, ViewResult, ViewSource, ViewStep } from './types.js'
 import { ViewFailure } from './view-failure.js'
-import type { ViewPool, ViewProcess } from './view-pool.js'
+import type { ViewProcess, ViewScheduler } from './view-scheduler.js'
 
 /** SQLite checks the time between its instructions, but a single one can take minutes. Its process is killed after this much more processor time. */
 const GRACE_MS = 500
@@ -16,9 +15,8 @@ const GRACE_MS = 500
 const MOVED = { pauseMs: 25, triesMax: 400 } as const
 
 /** The process has ended during a job. */
-interface Lost {
+interface Lost extends ProcessEnd {
   readonly type: 'lost'
-  readonly exit: ChildExit
 }
 
 /** Settings of a {@link PrivateView}. */
@@ -46,7 +44,7 @@ export interface PrivateView {
 
 /** Where the jobs of views run. */
 export interface ViewComponents {
-  readonly pool: ViewPool
+  readonly scheduler: ViewScheduler
   readonly inline: InlineViews
   readonly turn: TurnBudget
 }
@@ -54,7 +52,7 @@ export interface ViewComponents {
 /** A view whose connection is only a cache. If its job is costly, or its process is busy or gone, another process builds it again. */
 export class PooledView implements PrivateView {
   readonly #components: ViewComponents
-  readonly #pool: ViewPool
+  readonly #scheduler: ViewScheduler
   readonly #init: PrivateViewInit
   readonly #onClose: () => void
   /** Until it moves to a view process. */
@@ -68,7 +66,7 @@ export class PooledView implements PrivateView {
 
   constructor(components: ViewComponents, init: PrivateViewInit, onClose: () => void) {
     this.#components = components
-    this.#pool = components.pool
+    this.#scheduler = components.scheduler
     this.#here = init.beginsHere === true ? { source: init, writeMs: 0 } : undefined
     this.#init = init
     this.#onClose = onClose
@@ -116,8 +114,8 @@ export class PooledView implements PrivateView {
       if (response.type === 'lost') {
         if (performance.now() >= untilMs) throw new ViewFailure('timeout', 'its process was killed')
         // The memory of other views may have ended the process.
-        const reason = isCausedByStatement(response.exit) ? 'memory' : 'unavailable'
-        if (wasLost) throw new ViewFailure(reason, `its process ${describeExit(response.exit)}`)
+        const reason = response.isOfStatement ? 'memory' : 'unavailable'
+        if (wasLost) throw new ViewFailure(reason, `its process ${response.what}`)
         wasLost = true
       } else if (response.type === 'failure') {
         const { reason, message, step } = response
@@ -130,9 +128,9 @@ export class PooledView implements PrivateView {
   reset(): void {
     if (this.#here !== undefined) this.#components.inline.end(this.#here)
     this.#here = undefined
-    this.#home?.process.channel.notify('close', this.#home.id)
+    this.#home?.process.child.channel.notify('close', this.#home.id)
     this.#home = undefined
-    this.#pool.unpin(this)
+    this.#scheduler.unpin(this)
   }
 
   close(): void {
@@ -145,8 +143,8 @@ export class PooledView implements PrivateView {
 
   async #send(job: ViewJob, untilMs: number): Promise<ViewResponse | Lost> {
     this.#checkOpen()
-    const { tenant = '', history, beginsHere: _, ...source } = this.#init
-    const process = await this.#pool.acquire({ tenant, path: source.path, home: this.#home?.process, view: this })
+    const { tenant, history, beginsHere: _, ...source } = this.#init
+    const process = await this.#scheduler.acquire({ tenant, path: source.path, home: this.#home?.process, view: this })
     const timeLimitMs = Math.max(0, untilMs - performance.now())
     let timer: NodeJS.Timeout | undefined
     try {
@@ -155,18 +153,24 @@ export class PooledView implements PrivateView {
       if (this.#home?.process !== process) this.reset()
       const build = this.#home === undefined && { build: { source, mark: this.#mark, history: history?.() ?? [] } }
       this.#home ??= { process, id: randomUUID() }
-      const running = process.channel.request('run', { id: this.#home.id, job: { ...job, timeLimitMs }, ...build })
-      process.channel.flush()
+      const running = process.child.channel.request('run', {
+        id: this.#home.id,
+        job: { ...job, timeLimitMs },
+        ...build,
+      })
+      process.child.channel.flush()
       this.#abort = () =>
-        void process.killUnless(running, GRACE_MS, () => this.#pool.end(process)).catch(() => undefined)
+        void process.child.killUnless(running, GRACE_MS, () => this.#scheduler.end(process)).catch(() => undefined)
       timer = setTimeout(this.#abort, timeLimitMs)
-      const response = (await running) ?? { type: 'lost', exit: await process.exited }
-      if (response.type === 'result' && !this.#isClosed) this.#pool.pin(this, process, response.buildMs)
+      const response = await running
+      if (response === undefined) return { type: 'lost', ...(await process.ended) }
+      if (response.hasGrown) this.#scheduler.end(process)
+      if (response.type === 'result' && !this.#isClosed) this.#scheduler.pin(this, process, response.buildMs)
       return response
     } finally {
       clearTimeout(timer)
       this.#abort = undefined
-      this.#pool.release(process)
+      this.#scheduler.release(process)
     }
   }
 

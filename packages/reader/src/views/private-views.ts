@@ -1,10 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { DEFAULT_BUDGET_MS } from '../inline/budget.js'
 import { TurnBudget } from '../inline/turn-budget.js'
-import type { ReaderPoolInit } from '../process/reader-pool.js'
+import type { ReaderPoolInit } from '../process/process-pool.js'
 import { InlineViews } from './inline/inline-views.js'
 import { PooledView, type PrivateView, type PrivateViewInit, type ViewComponents } from './private-view.js'
-import { ViewPool } from './view-pool.js'
+import { ViewScheduler } from './view-scheduler.js'
 
 /** A checkpoint that can be postponed waits this long for open views, and any other checkpoint waits longer. */
 const DRAIN_MS = { optional: 1_000, required: 3_000 } as const
@@ -22,7 +22,11 @@ export class PrivateViews {
   constructor(init: ReaderPoolInit) {
     // Views do not wait behind reads, because their transactions may hold a write lock.
     const turn = new TurnBudget()
-    this.#components = { pool: new ViewPool(init), inline: new InlineViews(init.budgetMs ?? DEFAULT_BUDGET_MS), turn }
+    this.#components = {
+      scheduler: new ViewScheduler(init),
+      inline: new InlineViews(init.budgetMs ?? DEFAULT_BUDGET_MS),
+      turn,
+    }
   }
 
   /** Opens a view. That costs nothing until its first job. The caller must close it. */
@@ -77,6 +81,6 @@ export class PrivateViews {
   close(): Promise<void> {
     for (const view of this.#open.keys()) view.close()
     this.#components.inline.release()
-    return this.#components.pool.close()
+    return this.#components.scheduler.close()
   }
 }

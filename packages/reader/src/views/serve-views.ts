@@ -1,11 +1,10 @@
-import type { Duplex } from 'node:stream'
-import { Channel, LruMap, streamPort, type Watched } from '@dbcluster/base'
-import { OVERRUN_EXIT_CODE, systemHasMemory } from '../process/exit-cause.js'
+import { LruMap, type Watched } from '@dbcluster/base'
+import { OVERRUN_EXIT_CODE, systemHasMemory } from '../process/pool-process.js'
 import { loadModule } from '../wasm/instance.js'
 import { ViewConnection } from './engine/view-connection.js'
 import { ViewEngine } from './engine/view-engine.js'
 import { MarkedPages } from './marked-pages.js'
-import type { ViewMethods, ViewParentMethods, ViewRequest, ViewResponse } from './messages.js'
+import type { ViewMethods, ViewRequest, ViewResponse } from './messages.js'
 import { ViewFailure } from './view-failure.js'
 
 /** Views that stay open between their jobs. Those with writes cost more to build again, so the others cannot evict them. */
@@ -13,8 +12,8 @@ const OPEN_MAX = { reading: 16, writing: 64 } as const
 /** A process retires when SQLite's memory has grown to this. */
 const HEAP_MAX_BYTES = 256 * 1024 * 1024
 
-/** The whole program of a process that holds private views. It runs its parent's jobs in order. */
-export const serveViews = (stream: Duplex, watched: Watched): void => {
+/** The methods of a process that holds private views. */
+export const serveViews = (watched: Watched): ViewMethods => {
   const engine = new ViewEngine(loadModule('views'))
   const { sqlite } = engine
   const onEvict = (view: ViewConnection): void => view.close()
@@ -50,18 +49,13 @@ export const serveViews = (stream: Duplex, watched: Watched): void => {
       return { type: 'failure', reason: error.reason, message: error.message, step: error.step }
     } finally {
       if (sqlite.hasOverflowed) process.exit(OVERRUN_EXIT_CODE)
-      if (sqlite.heap.length > HEAP_MAX_BYTES) parent.notify('retire', undefined)
     }
   }
 
-  const parent: Channel<ViewParentMethods, ViewMethods> = new Channel<ViewParentMethods, ViewMethods>(
-    streamPort(stream),
-    {
-      run: (request) => watched(() => run(request)),
-      close: (id) => take(id)?.close(),
-    },
-  )
-  parent.notify('ready', undefined)
+  return {
+    run: (request) => ({ ...watched(() => run(request)), hasGrown: sqlite.heap.length > HEAP_MAX_BYTES }),
+    close: (id) => take(id)?.close(),
+  }
 }
 
 /** Whether a system call has failed. */

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { InlineReads } from '../../src/inline/inline-reads.js'
-import { ReaderPool } from '../../src/process/reader-pool.js'
+import { ReadScheduler } from '../../src/process/read-scheduler.js'
 import { WrittenFile } from './written-file.js'
 
 const range = <T>(count: number, of: (at: number) => T): T[] => Array.from({ length: count }, (_, at) => of(at))
@@ -91,11 +91,11 @@ const threadMs = (): number => {
 /** Runs costly reads in the calling process. Needs Linux. */
 export class CostlyReads {
   readonly #written = new WrittenFile()
-  readonly #pool: ReaderPool
+  readonly #pool: ReadScheduler
 
   /** @param program of reader processes */
   constructor(program: string) {
-    this.#pool = new ReaderPool({ program, processesMax: 1 })
+    this.#pool = new ReadScheduler({ program, processesMax: 1 })
     this.#written.write(`PRAGMA synchronous = OFF; ${TABLES}`)
   }
 

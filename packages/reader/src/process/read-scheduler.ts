@@ -1,11 +1,12 @@
-import { hasShare } from '@dbcluster/base'
 import type { JsonRows } from '@dbcluster/protocol'
 import { openFilesMax } from '../open-files-max.js'
 import { ReadFailure } from '../read-failure.js'
 import type { RewriteJob, RewriteOutcome } from '../rewrite-job.js'
 import type { Times } from '../times.js'
 import type { DatabaseFile, ReadJob, ReadOutcome, ReadsJob } from '../types.js'
-import { type Outcome, SLOW_READ_MS, type Task } from './messages.js'
+import type { Outcome, Task } from './messages.js'
+import type { ProcessEnd } from './pool-process.js'
+import { type Owner, ProcessPool, type ReaderPoolInit } from './process-pool.js'
 import { type Job, ReaderProcess, released } from './reader-process.js'
 
 /** The most reads in one batch for a process. */
@@ -17,24 +18,6 @@ const LOST_MAX = 1
 /** A compilation whose time is measured ends after this time. */
 const TIMING_LIMIT_MS = 1_000
 
-/** Settings of a {@link ReaderPool}. */
-export interface ReaderPoolInit {
-  /** Path of a program that calls `serveReader`. */
-  readonly program: string
-  /** The most reader processes. They start on demand. */
-  readonly processesMax: number
-  /**
-   * The most processes for one tenant, unless all of them run slow reads of other files. More start only while several tenants
-   * read. The last free process is reserved for a tenant that has none.
-   * @default tenants have no shares
-   */
-  readonly processesPerTenant?: number
-  /** How long a read may run in the calling process, in milliseconds. With 0, reader processes run all. @default 2 @internal */
-  readonly budgetMs?: number | undefined
-  /** The version of SQLite in rqlited. From 3.53 on, it turns a REAL into the same text as a read. @default an older one @internal */
-  readonly writerVersion?: string | undefined
-}
-
 /** The reads that each idle process is about to get. */
 type Batches = Map<ReaderProcess, Job[]>
 
@@ -43,20 +26,20 @@ type Batches = Map<ReaderProcess, Job[]>
  * that has its file open. While that is busy, reads wait, and go there together as the next batch. Behind a slow read they move on to
  * another process.
  */
-export class ReaderPool {
+export class ReadScheduler {
   readonly #init: ReaderPoolInit
   readonly #filesMax: number
-  readonly #readers = new Set<ReaderProcess>()
+  readonly #pool: ProcessPool<ReaderProcess>
   /** By the path of their file, in the order in which the files are served. */
   readonly #waiting = new Map<string, Job[]>()
   /** The last release of each file, until it has ended. */
   readonly #releases = new Map<string, Promise<unknown>>()
-  #timer: NodeJS.Timeout | undefined
 
   /** @param filesMax of one process, at least 16 */
   constructor(init: ReaderPoolInit, filesMax = Math.min(FILES_MAX, openFilesMax())) {
     this.#init = init
     this.#filesMax = filesMax
+    this.#pool = new ProcessPool(init.processesMax, () => this.#onPoll())
   }
 
   /** How long a process takes to compile a text, in milliseconds. @throws as {@link read} does */
@@ -95,7 +78,7 @@ export class ReaderPool {
   async release(path: string): Promise<void> {
     for (const job of this.#waiting.get(path) ?? []) job.settle(released(path))
     this.#waiting.delete(path)
-    const closing = Promise.all([this.#releases.get(path), ...[...this.#readers].map((one) => one.release(path))])
+    const closing = Promise.all([this.#releases.get(path), ...this.#pool.processes.map((one) => one.release(path))])
     this.#releases.set(path, closing)
     this.#dispatch()
     await closing
@@ -103,15 +86,11 @@ export class ReaderPool {
   }
 
   /** Ends all processes. Reads in progress fail. */
-  async close(): Promise<void> {
-    const readers = [...this.#readers]
-    const jobs = [...this.#waiting.values(), ...readers.map((reader) => reader.kill())].flat()
-    this.#readers.clear()
+  close(): Promise<void> {
+    const jobs = [...this.#waiting.values(), ...this.#pool.processes.map((reader) => reader.takeJobs(0))].flat()
     this.#waiting.clear()
-    clearTimeout(this.#timer)
-    this.#timer = undefined
     for (const job of jobs) job.settle(released(job.read.file.path))
-    await Promise.all(readers.map(({ exited }) => exited))
+    return this.#pool.close()
   }
 
   #enqueue(jobs: readonly Job[]): void {
@@ -138,14 +117,14 @@ export class ReaderPool {
     }
     for (const [reader, batch] of batches) reader.send(batch)
     const needsWatch = ({ jobCount, running }: ReaderProcess): boolean => jobCount > 1 || running?.isWanted === false
-    if (this.#waiting.size > 0 || [...this.#readers].some(needsWatch)) this.#pollLater()
+    if (this.#waiting.size > 0 || this.#pool.processes.some(needsWatch)) this.#pool.pollLater()
   }
 
   /** Waits for a process that has the file open, unless that is slow or works for another tenant. */
   #readerFor(jobs: readonly Job[], batches: Batches): ReaderProcess | undefined {
     const { path, tenant } = (jobs[0] as Job).read.file
     const mayTake = this.#mayTakeProcess({ path, tenant }, batches)
-    const readers = [...this.#readers]
+    const readers = this.#pool.processes
     // Behind the read of another file, a further slow read would get a process beyond its file's share.
     const mayJoin = !readers.some(({ isSlow, running }) => isSlow && running?.read.file.path === path)
     // A batch has one tenant, so the process counts for that tenant's share.
@@ -166,26 +145,20 @@ export class ReaderPool {
     return mayTake && readers.length < wanted ? this.#start() : emptiest
   }
 
-  /** Tenants share the processes as apps do, and their files as databases do. */
-  #mayTakeProcess({ path, tenant }: { path: string; tenant: DatabaseFile['tenant'] }, batches: Batches): boolean {
-    const { processesMax: size, processesPerTenant } = this.#init
+  #mayTakeProcess({ path, tenant }: Owner, batches: Batches): boolean {
+    const { processesPerTenant } = this.#init
     if (processesPerTenant === undefined) return true
-    const usage = { size, free: size, ofApp: 0, ofPart: 0 }
-    let areAllSlow = true
-    for (const reader of this.#readers) {
-      const file = firstJob(reader, batches)?.read.file
-      if (file !== undefined) usage.free -= 1
-      if (file === undefined || file.tenant !== tenant) continue
-      usage.ofApp += 1
-      if (file.path === path) usage.ofPart += 1
-      areAllSlow &&= reader.isSlow
-    }
-    return hasShare({ part: path }, usage) && (usage.ofApp < processesPerTenant || (usage.ofPart === 0 && areAllSlow))
+    const fileOf = (reader: ReaderProcess): Owner | undefined => firstJob(reader, batches)?.read.file
+    if (!this.#pool.hasShare({ path, tenant }, fileOf)) return false
+    const own = this.#pool.processes.filter(
+      (reader) => fileOf(reader) !== undefined && fileOf(reader)?.tenant === tenant,
+    )
+    return own.length < processesPerTenant || own.every((reader) => reader.isSlow && fileOf(reader)?.path !== path)
   }
 
   /** A retry gets a new process. No other file takes its memory there, or has to be closed during the read. */
   #startInsteadOf(idle: ReaderProcess | undefined): ReaderProcess | undefined {
-    if (this.#readers.size < this.#init.processesMax) return this.#start()
+    if (this.#pool.hasRoom) return this.#start()
     if (idle === undefined) return undefined
     this.#kill(idle)
     return this.#start()
@@ -199,33 +172,31 @@ export class ReaderPool {
         if (skipped !== undefined) this.#enqueue([skipped])
         // The process can take new work only when it has none. Otherwise the timer dispatches.
         if (reader.jobCount === 0) this.#dispatch()
-        else this.#pollLater()
+        else this.#pool.pollLater()
       },
-      onEnd: (unanswered, failure) => this.#onEnd(reader, unanswered, failure),
     })
-    this.#readers.add(reader)
-    return reader
+    return this.#pool.add(reader, (end) => this.#onLost(reader, end))
   }
 
-  #onEnd(reader: ReaderProcess, [running, ...behind]: readonly Job[], failure: ReadFailure): void {
-    if (!this.#readers.delete(reader)) return
+  #onLost(reader: ReaderProcess, { isOfStatement, what }: ProcessEnd): void {
+    const [running, ...behind] = reader.takeJobs(0)
     if (running !== undefined && running.lost < LOST_MAX) {
       running.lost += 1
       this.#enqueue([running])
-    } else running?.settle(failure)
+    } else running?.settle(new ReadFailure(isOfStatement ? 'killed' : 'unavailable', `its process ${what}`))
     this.#enqueue(behind)
     this.#dispatch()
   }
 
   #kill(reader: ReaderProcess): void {
-    this.#readers.delete(reader)
-    this.#enqueue(reader.kill())
+    this.#pool.end(reader)
+    this.#enqueue(reader.takeJobs(0))
   }
 
   /** The caller has cancelled. A process that runs this read is killed unless the read ends soon. */
   #drop(job: Job): void {
     job.isWanted = false
-    const runningMs = [...this.#readers].find(({ running }) => running === job)?.runningMs
+    const runningMs = this.#pool.processes.find(({ running }) => running === job)?.runningMs
     // Only the process knows which statement it has reached, so they share the time.
     const count = 'statements' in job.read ? job.read.statements.length : 1
     if (runningMs !== undefined) Object.assign(job.times, new Array(count).fill(runningMs / count))
@@ -237,15 +208,12 @@ export class ReaderPool {
   }
 
   /** While reads wait, those behind a slow one move to another process as soon as one is free. */
-  #pollLater(): void {
-    this.#timer ??= setTimeout(() => {
-      this.#timer = undefined
-      for (const reader of [...this.#readers].filter(({ isSlow }) => isSlow)) {
-        this.#enqueue(reader.takeWaiting())
-        if (reader.running?.isWanted === false) reader.abandon(() => this.#kill(reader))
-      }
-      this.#dispatch()
-    }, SLOW_READ_MS)
+  #onPoll(): void {
+    for (const reader of this.#pool.processes.filter(({ isSlow }) => isSlow)) {
+      this.#enqueue(reader.takeJobs(1))
+      if (reader.running?.isWanted === false) reader.abandon(() => this.#kill(reader))
+    }
+    this.#dispatch()
   }
 }
 
