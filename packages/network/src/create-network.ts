@@ -32,7 +32,6 @@ export const createNetwork =
       start: () => transitions(() => startHost(parts)),
       stop: () => transitions(() => stopHost(parts)),
       multiaddrs: () => connections.libp2p?.getMultiaddrs().map(String) ?? [],
-      takesCancelSignal: true,
       connectedPeers: () => connections.peers(),
       want,
       unwant: (peerId) => {

@@ -133,8 +133,6 @@ export interface Network {
    *   after sending, `TIMEOUT`, `CANCELLED`, `OVERLOADED`, `REQUEST_TOO_LARGE`, or what the handler threw
    */
   request(peerId: string, protocol: string, payload: Uint8Array, options?: RequestOptions): Promise<Uint8Array>
-  /** Shows callers that `request` needs no `AbortSignal`. @internal */
-  readonly takesCancelSignal?: boolean
   /** Sends without an answer: best effort, in order per peer and protocol while the connection lasts. */
   notify(peerId: string, protocol: string, payload: Uint8Array): void
   handleMessages(protocol: string, handler: MessageHandler, options?: HandleOptions): () => void

@@ -209,7 +209,6 @@ describe('activity', () => {
       inFlight: 0,
       lastQueryAt: new Date(Date.now() - 300),
       lastOperation: 'execute',
-      idleMs: 300,
     })
     expect(gates.activity(NAME)).toEqual({ inFlight: 0, idleMs: 300 })
   })

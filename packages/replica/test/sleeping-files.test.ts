@@ -28,7 +28,8 @@ beforeEach(() => {
   world = createWorld({ records: [recordOf(NAME, ['nodeA', HERE, 'nodeB'])] })
   const { coordinator, replicas, gates } = world.components
   Object.assign(coordinator, {
-    ask: async () => ({ proof: await proof() }),
+    ask: async ({ kind }: { readonly kind: string }) =>
+      kind === 'verify' ? { mayCopy: true } : { proof: await proof() },
     ownReplica: () => ({ awakeBecause: undefined, leaderless: false, ...(known && { stopped: known }) }),
   })
   Object.assign(replicas, { file: () => sleeper.replica.file, stopRecord: async () => onDisk })
