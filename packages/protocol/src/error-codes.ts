@@ -8,7 +8,6 @@ const traits = (status: number, retryable = false): ErrorTraits => ({ status, re
 
 /**
  * Every error code dbcluster reports, with its traits. A code is never reused for another meaning.
- * Retired codes: `TX_INTERACTIVE_UNSUPPORTED`, `CONSISTENCY_UNSUPPORTED`, `RQLITE_MAJOR_MISMATCH`.
  * SQLite's own codes (`SQLITE_CONSTRAINT_UNIQUE`, …) are passed on beside these and behave like `SQL_ERROR`.
  * After a change, `pnpm generate` updates the list in docs/endpoints.md.
  */
@@ -25,6 +24,8 @@ export const ERROR_CODES = {
   SQL_TOO_LARGE: traits(413),
   NONDETERMINISTIC_SQL: traits(400),
   TRANSACTION_CLOSED: traits(400),
+  /** No node reports it, but the manual lists it. A refused BEGIN is `SQL_FORBIDDEN`. */
+  TX_INTERACTIVE_UNSUPPORTED: traits(400),
   FILE_INVALID: traits(400),
   IMPORT_REFUSED: traits(400),
   UNAUTHENTICATED: traits(401),
@@ -68,6 +69,7 @@ export const ERROR_CODES = {
   PORTS_EXHAUSTED: traits(503, true),
   OVERLOADED: traits(503, true),
   SHUTTING_DOWN: traits(503, true),
+  CONSISTENCY_UNSUPPORTED: traits(503),
   DISK_FULL: traits(507),
   BACKUP_STORE_FAILED: traits(503, true),
   // The time was over: TIMEOUT when certainly nothing was applied, OUTCOME_UNKNOWN when that is not certain.
@@ -87,6 +89,7 @@ export const ERROR_CODES = {
   RQLITED_NOT_FOUND: traits(500),
   RQLITED_REFUSED: traits(500),
   RQLITED_START_FAILED: traits(503, true),
+  RQLITE_MAJOR_MISMATCH: traits(503),
   NETWORK_MISMATCH: traits(503),
   LISTEN_FAILED: traits(500),
 } as const satisfies Record<string, ErrorTraits>
