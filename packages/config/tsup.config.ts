@@ -1,4 +1,4 @@
 import { defineConfig } from 'tsup'
 import { library } from '../../configs/tooling/tsup.mjs'
 
-export default defineConfig(library(['src/index.ts', 'src/internal.ts']))
+export default defineConfig(library(['src/index.ts']))

@@ -6,4 +6,4 @@ const onSuccess = async (): Promise<void> => {
   addDashboard()
 }
 
-export default defineConfig(library(['src/index.ts', 'src/internal.ts'], { onSuccess }))
+export default defineConfig(library(['src/index.ts'], { onSuccess }))

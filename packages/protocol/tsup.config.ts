@@ -2,5 +2,5 @@ import { defineConfig } from 'tsup'
 import { library } from '../../configs/tooling/tsup.mjs'
 
 export default defineConfig(
-  library(['index', 'internal', 'errors', 'values', 'names', 'json', 'limits'].map((entry) => `src/${entry}.ts`)),
+  library(['index', 'errors', 'values', 'names', 'json', 'limits'].map((entry) => `src/${entry}.ts`)),
 )

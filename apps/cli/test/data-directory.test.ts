@@ -1,8 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { createLogger, loadOrCreateKeys } from '@dbcluster/runtime'
-import { generateSecret, keysOfSecret } from '@dbcluster/runtime/internal'
+import { createLogger, generateSecret, keysOfSecret, loadOrCreateKeys } from '@dbcluster/runtime'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import { readNodeAccess } from '../src/connection/data-directory.js'
 

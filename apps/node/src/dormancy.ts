@@ -1,6 +1,5 @@
 import type { Coordinator } from '@dbcluster/coordinator'
-import { type DbClusterError, toDbClusterError } from '@dbcluster/protocol'
-import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
+import { type DbClusterError, OLDEST_LEVEL, toDbClusterError } from '@dbcluster/protocol'
 import type { ReplicaHost } from '@dbcluster/rqlite'
 
 /**

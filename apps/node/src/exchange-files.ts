@@ -1,7 +1,13 @@
 import type { Coordinator } from '@dbcluster/coordinator'
 import type { Network } from '@dbcluster/network'
-import { createChecker, decodeMessage, encodeMessage } from '@dbcluster/protocol'
-import { FILE_PROTOCOL, type FileRequest, FileRequestSchema } from '@dbcluster/protocol/internal'
+import {
+  createChecker,
+  decodeMessage,
+  encodeMessage,
+  FILE_PROTOCOL,
+  type FileRequest,
+  FileRequestSchema,
+} from '@dbcluster/protocol'
 import type { ReplicaHostWithLogs } from '@dbcluster/rqlite'
 
 /** How a host fetches the file for a new replica from another node. */

@@ -1,8 +1,15 @@
 import type { BackupsComponents } from '@dbcluster/backup'
 import type { Coordinator } from '@dbcluster/coordinator'
 import type { Network } from '@dbcluster/network'
-import { createChecker, decodeMessage, encodeMessage } from '@dbcluster/protocol'
-import { LOG_END_LEVEL, LOG_END_PROTOCOL, LogEndAnswerSchema, LogEndQuestionSchema } from '@dbcluster/protocol/internal'
+import {
+  createChecker,
+  decodeMessage,
+  encodeMessage,
+  LOG_END_LEVEL,
+  LOG_END_PROTOCOL,
+  LogEndAnswerSchema,
+  LogEndQuestionSchema,
+} from '@dbcluster/protocol'
 import type { RemovedReplicas } from '@dbcluster/rqlite'
 
 /** A restore may wait for the responses. */

@@ -7,11 +7,11 @@ import {
   configurationFile,
   createLogger,
   endWith,
+  guardMemory,
   notifyReady,
   onShutdownSignals,
   readArguments,
 } from '@dbcluster/runtime'
-import { guardMemory } from '@dbcluster/runtime/internal'
 import { forgetMetadata } from './forget-metadata.js'
 import { type Node, startNode } from './start-node.js'
 import { USAGE } from './usage.js'

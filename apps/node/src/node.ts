@@ -34,7 +34,7 @@ import {
   randomHex,
   systemClock,
 } from '@dbcluster/runtime'
-import { RAW_FORMS } from '@dbcluster/serving/internal'
+import { RAW_FORMS } from '@dbcluster/serving'
 import { createSqlPlanner } from '@dbcluster/sql'
 import { announceStart } from './announce-start.js'
 import { coordinatorInitOf, isFounder } from './coordinator-init.js'

@@ -1,6 +1,6 @@
 import type { Coordinator } from '@dbcluster/coordinator'
 import type { Network } from '@dbcluster/network'
-import { QUARANTINE_PROTOCOL } from '@dbcluster/protocol/internal'
+import { QUARANTINE_PROTOCOL } from '@dbcluster/protocol'
 import { Eraser, type EraserComponents } from '@dbcluster/query'
 
 interface Parts extends EraserComponents {

@@ -2,8 +2,7 @@ import type { NodeConfig } from '@dbcluster/config'
 import { createNetwork, type Network, type NetworkInit } from '@dbcluster/network'
 import type { Logger } from '@dbcluster/protocol'
 import { timingOf } from '@dbcluster/rqlite'
-import { type NodeKeys, openNodeKeys } from '@dbcluster/runtime'
-import { memberKeyOf } from '@dbcluster/runtime/internal'
+import { memberKeyOf, type NodeKeys, openNodeKeys } from '@dbcluster/runtime'
 
 /** The keys and the identity of a node. @throws DbClusterError `KEY_MISSING`, `KEY_INVALID` */
 export const openKeys = ({ node, network, discovery }: NodeConfig, logger: Logger): Promise<NodeKeys> =>

@@ -1,5 +1,5 @@
 import type { NodeConfig } from '@dbcluster/config'
-import { RestoreTests } from '@dbcluster/query/internal'
+import { RestoreTests } from '@dbcluster/query'
 import type { RqliteBinary } from '@dbcluster/rqlite'
 
 type Parts = Omit<ConstructorParameters<typeof RestoreTests>[1], 'sqliteVersion'> & { readonly binary: RqliteBinary }

@@ -1,5 +1,4 @@
-import { isLoopback, type NodeConfig } from '@dbcluster/config'
-import { chooseRaftListenHost } from '@dbcluster/config/internal'
+import { chooseRaftListenHost, isLoopback, type NodeConfig } from '@dbcluster/config'
 import type { PortSource } from '@dbcluster/coordinator'
 import { createNetPortProbe, createPortAllocator, type PortAllocator } from '@dbcluster/ports'
 import { successorName } from '@dbcluster/protocol'

@@ -1,6 +1,6 @@
 import { readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { PAGE_LOGS_FOLDER } from '@dbcluster/query/internal'
+import { PAGE_LOGS_FOLDER } from '@dbcluster/query'
 
 /** Deletes the files of the requests that an earlier run has left. Their callers have got an error. */
 export const removeLeftovers = async (transfersDirectory: string, seedsDirectory: string): Promise<void> => {

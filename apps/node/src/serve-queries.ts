@@ -5,10 +5,11 @@ import {
   DATA_VERSION_PROTOCOL,
   FORWARD_PROTOCOL,
   LIMITS,
+  PAGE_LOG_PROTOCOL,
+  SLEEPERS_PROTOCOL,
   STANDING_LEASE_PROTOCOL,
   WATCH_PROTOCOL,
 } from '@dbcluster/protocol'
-import { PAGE_LOG_PROTOCOL, SLEEPERS_PROTOCOL } from '@dbcluster/protocol/internal'
 import type { QueryService } from '@dbcluster/query'
 import { serveMembers } from './serve-members.js'
 

@@ -1,4 +1,4 @@
-import { LOG_END_LEVEL } from '@dbcluster/protocol/internal'
+import { LOG_END_LEVEL } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
 import { shareLogEnds } from '../src/log-ends.js'
 

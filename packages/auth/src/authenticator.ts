@@ -48,7 +48,7 @@ export interface AuthenticatorInit {
   readonly clockToleranceMs?: number
   /** The time, in milliseconds since 1970. @default Date.now */
   readonly nowMs?: () => number
-  /** The clock for operator tokens, which commands on this machine sign. @default `nowMs` @internal */
+  /** The clock for operator tokens, which commands on this machine sign. @default `nowMs` */
   readonly machineMs?: () => number
 }
 

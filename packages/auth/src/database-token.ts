@@ -1,6 +1,5 @@
 import { createHmac, timingSafeEqual } from 'node:crypto'
-import type { Principal } from '@dbcluster/protocol'
-import type { NarrowRights } from '@dbcluster/protocol/internal'
+import type { NarrowRights, Principal } from '@dbcluster/protocol'
 import { checkLifeId } from './check-life.js'
 import { type KeyLookup, principalOfKeyId } from './key-principal.js'
 import { databaseDeleted, unauthenticated } from './unauthenticated.js'
@@ -19,10 +18,9 @@ export interface TokenClaims {
   readonly app: string
   readonly database: string
   readonly life: number
-  /** Absent: the id of the life was unknown. @internal */
+  /** Absent: the id of the life was unknown. */
   readonly lifeId?: string | undefined
   readonly scope: 'read' | 'write'
-  /** @internal */
   readonly narrow?: NarrowRights
   /** Seconds since 1970. */
   readonly exp: number

@@ -17,7 +17,6 @@ interface IssuerSource extends Pick<JwtIssuer, 'algorithm'> {
 
 /** The settings of {@link createAuthenticator}, with issuers whose keys are still to be read. */
 export interface LoadAuthenticatorInit extends Omit<AuthenticatorInit, 'jwt' | 'machineMs'> {
-  /** @internal */
   readonly machineMs?: () => number
   readonly jwt: readonly IssuerSource[]
   /** Gets warnings about key sets. */

@@ -1,8 +1,14 @@
 /*
  * A JWT and a key of the configuration list names, and no node has stored which databases they mean. These functions find the lives.
  */
-import { DbClusterError, type FindDatabase, internalName, lifeOf, type Principal } from '@dbcluster/protocol'
-import { presentLifeOf } from '@dbcluster/protocol/internal'
+import {
+  DbClusterError,
+  type FindDatabase,
+  internalName,
+  lifeOf,
+  type Principal,
+  presentLifeOf,
+} from '@dbcluster/protocol'
 import { databaseDeleted, type RefusalReason } from './unauthenticated.js'
 
 /** Keeps a principal with a list of names from the past of earlier databases of those names. */

@@ -42,7 +42,7 @@ export interface CopiedDatabase {
   readonly about: AboutCopy
   /** When the database was deleted or replaced. Absent: it exists. */
   readonly endedAtMs?: number | undefined
-  /** @internal Its node knows of no settings, and may have missed them. */
+  /** Its node knows of no settings, and may have missed them. */
   readonly mayLackSettings?: boolean
   readonly position?: CopyPosition | undefined
   /** Whether it is exactly the state at `position`. `about` then has the version of SQLite. */
@@ -93,7 +93,7 @@ export interface BackupsComponents {
 export interface BackupsStatus extends KeeperStatus {
   /** Absent: the node has no history. */
   readonly history?: HistoryStatus
-  /** Absent: the node has found none since its start. @internal */
+  /** Absent: the node has found none since its start. */
   readonly setBacks?: SetBacksStatus
   /** Absent: the store has no identity yet. */
   readonly store?: StoreStatus

@@ -52,7 +52,6 @@ export class Backups {
   /** Reads the histories in the store, also if this node writes none. */
   readonly historyReader: HistoryReader
   readonly #ending = new AbortController()
-  /** @internal */
   readonly syncMarks = new SyncMarks(() => this.catalog(), this.#ending.signal)
   #catalog: BackupCatalog | undefined
   readonly #knownStore: KnownStore | undefined
@@ -146,7 +145,7 @@ export class Backups {
     return new Uint8Array()
   }
 
-  /** Handles a request on `HISTORY_FILL_PROTOCOL`. Accept it from members only. @internal */
+  /** Handles a request on `HISTORY_FILL_PROTOCOL`. Accept it from members only. */
   async fillHistory(payload: Uint8Array): Promise<Uint8Array> {
     return (await this.#activeWriter()?.fill(payload, this.#ending.signal)) ? new Uint8Array() : NOT_COMPARED
   }
@@ -211,7 +210,7 @@ export class Backups {
     return failingNow({ ...this.#components, store: this.#init.store, keeper: this.#keeper }, this.#history, signal)
   }
 
-  /** See {@link BackupKeeper.hasLastCopy}. @internal */
+  /** See {@link BackupKeeper.hasLastCopy}. */
   hasLastCopy(clusterId: string): boolean {
     return this.#keeper.hasLastCopy(clusterId)
   }
@@ -271,7 +270,7 @@ export class Backups {
     return { backups, damages }
   }
 
-  /** The same backups for reading, with each request to the store passing a meter. Do not start them. @internal */
+  /** The same backups for reading, with each request to the store passing a meter. Do not start them. */
   metered(meter: Meter): Backups {
     return new Backups({ ...this.#init, store: meteredStore(this.#init.store, meter) }, this.#components)
   }

@@ -4,13 +4,13 @@ import {
   type CopyPosition,
   type DatabaseRecord,
   type KeyRecord,
+  lifeIdOf,
   lifeOf,
   type NodeRecord,
   nodeLabel,
   type Roster,
   type SettingValues,
 } from '@dbcluster/protocol'
-import { lifeIdOf } from '@dbcluster/protocol/internal'
 import { Backups } from './backups.js'
 import type { BackupsComponents, BackupsInit, CopiedDatabase } from './backups-components.js'
 import type { AboutCopy } from './catalog/backup-record.js'
@@ -56,7 +56,7 @@ interface Coordinator {
     readonly kind: 'proveAsleep'
     readonly name: string
   }): Promise<{ readonly proof?: { readonly lastIndex: number } | undefined }>
-  /** Revokes or narrows a key that has returned with a disk. @internal */
+  /** Revokes or narrows a key that has returned with a disk. */
   ask(request: { readonly kind: 'putKey'; readonly id: string; readonly without?: string }): Promise<unknown>
 }
 
@@ -70,7 +70,6 @@ interface RemovedReplica {
   readonly position?: CopyPosition | undefined
   readonly settings?: SettingValues | undefined
   readonly foreignKeys?: boolean | undefined
-  /** @internal */
   readonly beganEmpty?: boolean | undefined
   /** Path of its SQLite file. */
   readonly file: string

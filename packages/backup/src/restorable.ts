@@ -1,5 +1,5 @@
 import type { BackupInfo } from '@dbcluster/protocol'
-import { setBacksOf } from '@dbcluster/protocol/internal'
+import { setBacksOf } from '@dbcluster/protocol'
 import { byGeneration, inOrder, type Standing, standingOf } from './catalog/copy-order.js'
 import type { Backup } from './catalog/listing.js'
 

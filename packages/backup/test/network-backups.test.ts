@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { SET_BACK_STEP } from '@dbcluster/protocol/internal'
+import { SET_BACK_STEP } from '@dbcluster/protocol'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import { BackupCatalog } from '../src/catalog/backup-catalog.js'
 import { NetworkBackups } from '../src/network/network-backups.js'

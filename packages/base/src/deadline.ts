@@ -45,7 +45,7 @@ export class Deadline {
     return this.#controller.signal
   }
 
-  /** The same, at a fraction of the cost. @internal */
+  /** The same, at a fraction of the cost. */
   get cancelSignal(): CancelSignal {
     this.#cancellation ??= new Cancellation()
     if (this.#error !== undefined) this.#cancellation.abort(this.#error)

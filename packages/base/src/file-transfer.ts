@@ -6,8 +6,7 @@ import { appendFileSync, closeSync, openSync, read } from 'node:fs'
 import { appendFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { DbClusterError } from '@dbcluster/protocol'
-import { COPY_PIECE_BYTES } from '@dbcluster/protocol/internal'
+import { COPY_PIECE_BYTES, DbClusterError } from '@dbcluster/protocol'
 
 /** A part up to this size goes to the page cache faster than to the thread pool. */
 const SMALL_PART_BYTES = 64 * 1024

@@ -12,7 +12,7 @@ export interface ReplaceInit {
    * @default `<path>.new`, which is overwritten if a crash has left it
    */
   readonly draft?: string
-  /** Whether the file is on a local disk, as for {@link syncLocalPath}. @default false @internal */
+  /** Whether the file is on a local disk, as for {@link syncLocalPath}. @default false */
   readonly isLocal?: boolean
 }
 

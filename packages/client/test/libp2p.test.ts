@@ -1,6 +1,5 @@
 import { formatSwarmKey, generateNetworkKey, type Network } from '@dbcluster/network'
-import { encodeMessage } from '@dbcluster/protocol'
-import { encodeWithBody, isJsonMessage } from '@dbcluster/protocol/internal'
+import { encodeMessage, encodeWithBody, isJsonMessage } from '@dbcluster/protocol'
 import { afterEach, describe, expect, jest, test } from '@jest/globals'
 import { type Client, createClient } from '../src/index.js'
 import { createLibp2pTransport } from '../src/libp2p.js'

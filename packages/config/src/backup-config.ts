@@ -29,7 +29,7 @@ export interface BackupConfig {
   readonly history?:
     | { readonly intervalMs: number; readonly mergeIntervalMs: number; readonly keepMs: number }
     | undefined
-  /** The scheduled tests of restores. Absent: there are none. @internal */
+  /** The scheduled tests of restores. Absent: there are none. */
   readonly tests?: { readonly intervalMs: number; readonly requestsMax: number } | undefined
 }
 

@@ -15,9 +15,9 @@ export interface GatewayConfig {
     /** Without placeholders; may be empty, then the gateway never becomes ready. */
     readonly bootstrapPeers: readonly string[]
     readonly networkKeyFile: string
-    /** Overrides the file. @internal */
+    /** Overrides the file. */
     readonly networkKey?: Uint8Array
-    /** Absent: a node counts by its peer id. @internal */
+    /** Absent: a node counts by its peer id. */
     readonly publicKeys?: readonly Uint8Array[]
     /** Absent: the gateway forgets the members when it stops. */
     readonly membersFile?: string

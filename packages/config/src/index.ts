@@ -9,4 +9,5 @@ export {
   type PortRange,
 } from './node-config.js'
 export { type ParsedSet, parseSets } from './parse-sets.js'
+export { chooseRaftListenHost } from './raft-listen-host.js'
 export { loadSharedSettings, type SharedFile, type SharedSettings } from './shared-settings.js'

@@ -71,28 +71,23 @@ export interface NodeConfig {
     readonly maxSizeBytes: number
     readonly maxDatabases: number
     readonly maxAwake: number
-    /** @internal */
     readonly wakesAtOnce: number
     readonly httpPorts: PortRange
     readonly raftPorts: PortRange
     readonly foreignKeys: boolean
     readonly creationTimeoutMs: number
     readonly replacementGraceMs: number
-    /** @internal */
     readonly zoneGraceMs: number
     readonly replacementsAtOnce: number
     readonly balance: boolean
     readonly balanceIntervalMs: number
-    /** @internal */
     readonly followLoadAfterMs: number
-    /** @internal */
     readonly pageLogs: { readonly maxBytes: number; readonly retentionMs: number }
-    /** @internal */
     readonly scrubIntervalMs: number
     readonly quarantineRetentionMs: number
   }
   readonly discovery: {
-    /** With any, there are no `bootstrapPeers`, and `mayFound` is false. @internal */
+    /** With any, there are no `bootstrapPeers`, and `mayFound` is false. */
     readonly founders: readonly Founder[]
     /** Without placeholders. */
     readonly bootstrapPeers: readonly string[]
@@ -105,9 +100,7 @@ export interface NodeConfig {
   readonly network: {
     readonly keyFile: string
     readonly clusterKeyFile: string
-    /** @internal */
     readonly secret?: string | undefined
-    /** @internal */
     readonly secretFile?: string | undefined
   }
   readonly rqlite: {
@@ -123,14 +116,13 @@ export interface NodeConfig {
     readonly statementsMax: number
     readonly resultRowsMax: number
     readonly resultBytesMax: number
-    /** @internal */
     readonly readBudgetMs: number
   }
   readonly auth: {
     readonly apiKeys: readonly ApiKeyConfig[]
     readonly jwt: readonly JwtConfig[]
     readonly clockToleranceMs: number
-    /** 0: no limit. @internal */
+    /** 0: no limit. */
     readonly maxIsolationMs: number
   }
   /** 0 stands for any number. */

@@ -1,6 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { loadGatewayConfig, loadNodeConfig, loadSharedSettings } from '../src/index.js'
-import { chooseRaftListenHost } from '../src/internal.js'
+import { chooseRaftListenHost, loadGatewayConfig, loadNodeConfig, loadSharedSettings } from '../src/index.js'
 
 const directory = '/srv/dbcluster'
 const [KEY, OTHER_KEY] = ['ab'.repeat(32), 'cd'.repeat(32)]

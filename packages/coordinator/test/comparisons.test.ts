@@ -1,5 +1,4 @@
-import { DbClusterError } from '@dbcluster/protocol'
-import { UNCOMPARED_LEVEL } from '@dbcluster/protocol/internal'
+import { DbClusterError, UNCOMPARED_LEVEL } from '@dbcluster/protocol'
 import { beforeEach, describe, expect, test } from '@jest/globals'
 import { INFO, LocalCluster, type LocalNode } from './support/local-cluster.js'
 import { start, votersOf } from './support/repaired.js'

@@ -1,5 +1,4 @@
-import { announceVersion, LEVEL } from '@dbcluster/protocol'
-import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
+import { announceVersion, LEVEL, OLDEST_LEVEL } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
 import { readMemory } from '../src/shell/memory.js'
 import { EMPTY_MEMORY, isA, LocalCluster, type LocalNode, rosterOf } from './support/local-cluster.js'

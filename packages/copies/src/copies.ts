@@ -40,13 +40,11 @@ export interface Copies {
   /**
    * Writes an image without the deleted values in its free space and its full-text indexes. `copy` is of no use afterwards.
    * @throws DbClusterError `DISK_FULL`; the signal's reason
-   * @internal
    */
   cleanCopy(copy: string, to: string, options: Cancellable): Promise<void>
   /**
    * Runs the node's own statements on a copy, as one transaction.
    * @throws DbClusterError `DISK_FULL`; the signal's reason
-   * @internal
    */
   amendCopy(copy: string, statements: readonly string[], options: Cancellable): Promise<void>
   /**
@@ -99,7 +97,7 @@ export interface Copies {
     file: string,
     workplace: string,
     options: Cancellable & {
-      /** Also check its indexes and read its proof, and report a malformed file instead of failing. @internal */
+      /** Also check its indexes and read its proof, and report a malformed file instead of failing. */
       readonly isReplica?: boolean
     },
   ): Promise<ContentHash>

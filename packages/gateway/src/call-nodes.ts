@@ -9,9 +9,11 @@ import {
   OPERATIONS,
   type Operation,
   type OperationName,
+  RAW_MAX_CHARS,
+  type RawRequest,
   type ResultMeta,
+  type ValueFormat,
 } from '@dbcluster/protocol'
-import { RAW_MAX_CHARS, type RawRequest, type ValueFormat } from '@dbcluster/protocol/internal'
 import type { GatewayConfig } from './config.js'
 import type { HttpRequest } from './request/request.js'
 

@@ -30,7 +30,7 @@ export interface GatewayComponents {
   readonly registry?: Registry
   /** For `/readyz?majority` of a node: why it reaches no majority of its network, or undefined if it does. @default it does */
   readonly whyCutOff?: () => Promise<string | undefined>
-  /** The node that serves this API, for the header `X-Node`. A gateway has none. @internal */
+  /** The node that serves this API, for the header `X-Node`. A gateway has none. */
   readonly peerId?: string
 }
 

@@ -1,5 +1,5 @@
 import { createClient, createHttpTransport } from '@dbcluster/client'
-import type { RawRequest } from '@dbcluster/protocol/internal'
+import type { RawRequest } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
 import { createGateway, serveGateway } from '../src/index.js'
 import { RAW_FORMS } from '../src/raw-forms.js'

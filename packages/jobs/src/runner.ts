@@ -46,7 +46,7 @@ export interface JobRunnerInit {
   readonly audit: AuditLog
   readonly logger: Logger
   nowMs(): number
-  /** Records expire by the time that a majority has reached. @default `nowMs` @internal */
+  /** Records expire by the time that a majority has reached. @default `nowMs` */
   readonly time?: { reachedMs(): number }
   /** Time since the last request to a database of this node. */
   quietMs(): number

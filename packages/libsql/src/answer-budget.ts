@@ -44,7 +44,7 @@ export class AnswerBudget {
     return this.#reads.add(read)
   }
 
-  /** Takes the place of a read while a long answer is written, because its rows count no longer. @internal */
+  /** Takes the place of a read while a long answer is written, because its rows count no longer. */
   occupy(writing: Promise<unknown>): void {
     this.#reads ??= new PQueue({ concurrency: READING_MAX })
     void this.#reads.add(() => writing, { priority: 1 }).catch(() => undefined)

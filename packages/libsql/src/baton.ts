@@ -16,7 +16,7 @@ export interface StreamState {
   readonly stored?: readonly (readonly [number, string])[]
   /** Whether they count. @default true */
   readonly foreignKeys?: boolean
-  /** Whether the leader knows that they are off, and no write has used that yet. @default false @internal */
+  /** Whether the leader knows that they are off, and no write has used that yet. @default false */
   readonly isReported?: boolean
   /** `last_insert_rowid()` in decimal digits, and `changes()`. Absent before the first write. */
   readonly past?: readonly [string, number] | undefined

@@ -1,6 +1,5 @@
 import { type DbClusterError, toDbClusterError } from '@dbcluster/protocol'
-import { KEYS_TABLE } from '@dbcluster/sql'
-import { PRAGMA_MARK_PREFIX } from '@dbcluster/sql/internal'
+import { KEYS_TABLE, PRAGMA_MARK_PREFIX } from '@dbcluster/sql'
 import { untilRefusal } from './autocommit.js'
 import type { Connection } from './connection.js'
 import { hasFailed, type Outcome } from './executor.js'

@@ -7,7 +7,16 @@ export type {
   Outcome,
   Statement,
 } from './executor.js'
+export { writeInSlices } from './long-message.js'
 export { answerCursor, answerPipeline, answerV1, readCursor, readPipeline, readV1 } from './pipeline.js'
+export {
+  LIBSQL_VALUES,
+  singleStatementOf,
+  writeSingleAnswer,
+  writeSingleError,
+  writeSingleRead,
+  writeSingleValues,
+} from './single-statement.js'
 export { SocketSession, type SocketSessionComponents } from './socket-session.js'
 export { SqlStream, type StreamComponents } from './stream.js'
 export { writeMessage } from './values.js'

@@ -1,5 +1,5 @@
+import type { ValueFormat } from '@dbcluster/protocol'
 import { type JsonRows, type Operation, type RowsResult, toDbClusterError, type WriteResult } from '@dbcluster/protocol'
-import type { ValueFormat } from '@dbcluster/protocol/internal'
 import { isAboutRequest, writeError } from './errors.js'
 import { writeInSlices } from './long-message.js'
 import { writeColumns, writeResult } from './results.js'

@@ -1,5 +1,5 @@
 import type { DatabaseRecord, Decree, NodeInfo, NodeRecord, Placement, ReplicaState } from '@dbcluster/protocol'
-import { hasLifeEnded } from '@dbcluster/protocol/internal'
+import { hasLifeEnded } from '@dbcluster/protocol'
 import { peerOfActor } from './actor.js'
 import { compareCanonical } from './canonical.js'
 import { EMPTY_CLOCK, incrementClock } from './clock.js'
@@ -15,7 +15,7 @@ export interface DecreeChange {
   readonly established: boolean
   /** @default false */
   readonly deleted?: boolean
-  /** The time to record if the decree ends a life, from level 7 on. @internal */
+  /** The time to record if the decree ends a life, from level 7 on. */
   readonly atMs?: number | undefined
 }
 

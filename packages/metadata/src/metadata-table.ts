@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto'
+import type { StampRecord } from '@dbcluster/protocol'
 import {
   type DatabaseRecord,
   type KeyGrant,
@@ -11,7 +12,6 @@ import {
   type SettingValue,
   type SettingValues,
 } from '@dbcluster/protocol'
-import type { StampRecord } from '@dbcluster/protocol/internal'
 import { peerOfActor } from './actor.js'
 import { canonicalText } from './canonical.js'
 import {
@@ -193,12 +193,12 @@ export class MetadataTable {
     return this.#change(name, (record) => withErasure(record, this.actor, erasure))
   }
 
-  /** {@link withStamp}; nothing for an unknown name. @internal */
+  /** {@link withStamp}; nothing for an unknown name. */
   putStamp(name: string, read: Omit<StampRecord, 'count'>): DatabaseRecord | undefined {
     return this.#change(name, (record) => withStamp(record, this.actor, read))
   }
 
-  /** {@link withSyncClaim}; nothing for an unknown name. @internal */
+  /** {@link withSyncClaim}; nothing for an unknown name. */
   claimSync(name: string, claimant: Claimant): DatabaseRecord | undefined {
     return this.#change(name, (record) => withSyncClaim(record, this.actor, claimant))
   }
@@ -238,7 +238,7 @@ export class MetadataTable {
     return this.#digests.entries(buckets)
   }
 
-  /** @internal 128 bits of SHA-256 over these records, as this table has them, and over further plain data. */
+  /** 128 bits of SHA-256 over these records, as this table has them, and over further plain data. */
   hashWith(records: readonly MetadataRecord[], data: unknown): string {
     const hashes = records.map((record) => this.#digests.hashOf(recordKey(record)))
     return hash('sha256', canonicalText([hashes, data]), 'hex').slice(0, 32)

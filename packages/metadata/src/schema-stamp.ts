@@ -1,5 +1,10 @@
-import { type DatabaseRecord, RESTORED_LABEL, type SettingValues } from '@dbcluster/protocol'
-import { EMPTY_HASH, type StampRecord } from '@dbcluster/protocol/internal'
+import {
+  type DatabaseRecord,
+  EMPTY_HASH,
+  RESTORED_LABEL,
+  type SettingValues,
+  type StampRecord,
+} from '@dbcluster/protocol'
 import { compareCanonical } from './canonical.js'
 import { incrementClock } from './clock.js'
 import { COPY_OF } from './erasure.js'

@@ -3,12 +3,12 @@ import {
   type DatabaseRecord,
   type DatabaseSettings,
   type Decree,
+  SETTING_ROWS,
   type SettingEntry,
   type SettingsRecord,
   type SettingValue,
   type SettingValues,
 } from '@dbcluster/protocol'
-import { SETTING_ROWS } from '@dbcluster/protocol/internal'
 import { compareCanonical } from './canonical.js'
 import { clockEntry, EMPTY_CLOCK, joinClocks } from './clock.js'
 import { stamp } from './stamped.js'

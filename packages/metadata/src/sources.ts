@@ -2,7 +2,7 @@
  * The databases that a record refers to. A name can pass to another customer, so each reference also has a generation, which shows the life.
  */
 import type { DatabaseRecord } from '@dbcluster/protocol'
-import { isOfLife } from '@dbcluster/protocol/internal'
+import { isOfLife } from '@dbcluster/protocol'
 import { templateOf } from './schema-stamp.js'
 import { branchPointsOf } from './upgrader.js'
 

@@ -1,5 +1,5 @@
+import type { SyncClaim, SyncMark } from '@dbcluster/protocol'
 import { type DatabaseRecord, lifeOf } from '@dbcluster/protocol'
-import type { SyncClaim, SyncMark } from '@dbcluster/protocol/internal'
 import { compareCanonical } from './canonical.js'
 import { incrementClock } from './clock.js'
 

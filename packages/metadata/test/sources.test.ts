@@ -1,6 +1,6 @@
 import type { DatabaseRecord, Decree } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
-import { templatesOf } from '../src/internal.js'
+import { templatesOf } from '../src/index.js'
 
 const recordOf = (decree: Partial<Decree>, more: Partial<DatabaseRecord> = {}): DatabaseRecord =>
   ({ decree: { generation: 1, clusterId: 'c'.repeat(32), ...decree }, established: true, ...more }) as DatabaseRecord

@@ -1,5 +1,4 @@
-import { effectiveReplicas, toldCondition, wantedReplicas } from '@dbcluster/metadata'
-import { type Damage, damageOf, toldState } from '@dbcluster/metadata/internal'
+import { type Damage, damageOf, effectiveReplicas, toldCondition, toldState, wantedReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord } from '@dbcluster/protocol'
 import { StampCensus } from './stamp-census.js'
 import type { View } from './view.js'
@@ -33,7 +32,6 @@ interface OpenGroup extends Group {
  * there are. Gauges and checks for problems evaluate each group once.
  */
 export class Census {
-  /** @internal */
   readonly stamps = new StampCensus()
   readonly #groups = new Map<string, OpenGroup>()
   readonly #groupOf = new Map<string, OpenGroup>()
@@ -67,18 +65,18 @@ export class Census {
     return [...this.#groups.values()]
   }
 
-  /** @internal The databases with a damaged replica, or with replicas that differ or cannot be compared. The worst first, and then by name. */
+  /** The databases with a damaged replica, or with replicas that differ or cannot be compared. The worst first, and then by name. */
   damaged(): readonly Damage[] {
     const rank = ({ state }: Damage): number => WORST_FIRST.indexOf(state)
     return [...this.#damaged.values()].sort((a, b) => rank(a) - rank(b) || (a.database < b.database ? -1 : 1))
   }
 
-  /** @internal The size of the group that a record belongs to. */
+  /** The size of the group that a record belongs to. */
   countLike(record: DatabaseRecord): number {
     return this.#groups.get(keyOf(record))?.names.size ?? 0
   }
 
-  /** @internal The groups, each with only the databases that a request may see. */
+  /** The groups, each with only the databases that a request may see. */
   groupsIn({ prefix, names: only, sees }: View): readonly GroupPart[] {
     if (prefix === '' && only === undefined) return this.groups()
     return [...this.#groups.values()].map(({ sample, names, sizes }): GroupPart => {
@@ -91,7 +89,7 @@ export class Census {
     })
   }
 
-  /** @internal The databases whose health passes a test; undefined if they are many, or all. */
+  /** The databases whose health passes a test; undefined if they are many, or all. */
   fewWith(passes: (sample: DatabaseRecord) => boolean): readonly string[] | undefined {
     const groups = this.groups().filter(({ sample }) => passes(sample))
     const size = groups.reduce((sum, { names }) => sum + names.size, 0)

@@ -1,6 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { databaseHealth, type NameRange, settingsOf, toldCondition } from '@dbcluster/metadata'
-import { stemsFromEarlier } from '@dbcluster/metadata/internal'
+import { databaseHealth, type NameRange, settingsOf, stemsFromEarlier, toldCondition } from '@dbcluster/metadata'
 import {
   type DatabaseRecord,
   type DatabaseSummary,
@@ -88,12 +87,12 @@ export class Selection {
     return this.hasStatus(record)
   }
 
-  /** @internal Whether databases outside the selection decide on it: a restored copy depends on its original, and a label may name one. */
+  /** Whether databases outside the selection decide on it: a restored copy depends on its original, and a label may name one. */
   get dependsOnOthers(): boolean {
     return this.#request.match !== undefined || this.#originals.length > 0
   }
 
-  /** @internal Whether a database passes the filter by status. */
+  /** Whether a database passes the filter by status. */
   hasStatus(record: DatabaseRecord): boolean {
     const { status } = this.#request
     if (status === undefined) return true

@@ -1,6 +1,5 @@
-import { originalOf, stampOf, templateGenerationOf, templateOf, templatesOf } from '@dbcluster/metadata/internal'
-import { type DatabaseRecord, lifeOf } from '@dbcluster/protocol'
-import { lacksMigration } from '@dbcluster/protocol/internal'
+import { originalOf, stampOf, templateGenerationOf, templateOf, templatesOf } from '@dbcluster/metadata'
+import { type DatabaseRecord, lacksMigration, lifeOf } from '@dbcluster/protocol'
 
 interface Group {
   readonly key: string

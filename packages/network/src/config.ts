@@ -33,7 +33,7 @@ export interface NetworkInit {
    * host's own; the others, two at most, are accepted while it is being exchanged.
    */
   readonly memberKeys?: readonly Uint8Array[]
-  /** In client mode: a node is used only after it has proven its membership with one of these keys. @default none @internal */
+  /** In client mode: a node is used only after it has proven its membership with one of these keys. @default none */
   readonly publicKeys?: readonly Uint8Array[] | undefined
   /** The entrances that are open now, for peers without the network key. Called for each connection. @default none */
   readonly entrances?: () => readonly Entrance[]
@@ -41,7 +41,7 @@ export interface NetworkInit {
   readonly listenAddresses: readonly string[]
   /** Multiaddrs told to others instead of the listening ones. */
   readonly announceAddresses?: readonly string[]
-  /** The name or IP address at which others reach this node. It is announced first. @default none @internal */
+  /** The name or IP address at which others reach this node. It is announced first. @default none */
   readonly advertisedHost?: string
   /** Multiaddrs; a connection to each is kept up. In client mode, each must end in `/p2p/…`. */
   readonly bootstrapPeers: readonly string[]
@@ -56,7 +56,7 @@ export interface NetworkInit {
   readonly discoveryIntervalMs?: number
   /** How often each peer is checked. @default 10_000 */
   readonly healthCheckIntervalMs?: number
-  /** @default none @internal */
+  /** @default none */
   readonly healthNotes?: HealthNotes
   /** A peer is `silent` at most this long after a request with `onSilent`. It has two thirds of the time to answer a probe. @default 1_500 */
   readonly silenceMs?: number

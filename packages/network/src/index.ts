@@ -2,6 +2,7 @@ import './polyfill.js'
 
 // For the SDK, whose only dependency is this package.
 export { decodeMessage, encodeMessage } from '@dbcluster/protocol'
+export { memberPublicKey } from './admission/member-keys.js'
 export type { NetworkInit } from './config.js'
 export { createNetwork } from './create-network.js'
 export { requestAtEntrance } from './entrance/request-at-entrance.js'

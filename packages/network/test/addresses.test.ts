@@ -3,7 +3,7 @@ import { type AddressInfo, connect, createServer, type Server } from 'node:net'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { multiaddr } from '@multiformats/multiaddr'
 import type { Network, NetworkInit } from '../src/index.js'
-import { memberPublicKey } from '../src/internal.js'
+import { memberPublicKey } from '../src/index.js'
 import { announcedAddresses } from '../src/peers/announced-addresses.js'
 import { Hosts, MEMBER_KEY, type TestHost, text, until } from './helpers/hosts.js'
 

@@ -1,8 +1,8 @@
 export { fromBase64, toBase64 } from './encoding/base64.js'
 export { type Checker, createChecker, decodeMessage, encodeMessage } from './encoding/codec.js'
-export type { RowsResult } from './encoding/json-rows.js'
+export type { RowsResult, ValueFormat } from './encoding/json-rows.js'
 export { type JsonRows, valuesOf } from './encoding/json-rows.js'
-export { parseJsonExactly, tagLongIntegers } from './encoding/parse-json.js'
+export { endOfString, parseJsonExactly, tagLongIntegers } from './encoding/parse-json.js'
 export { isFormula, needsApostrophe } from './encoding/spreadsheet.js'
 export { ERROR_CODES, type ErrorCode, errorTraits } from './error-codes.js'
 export {
@@ -19,11 +19,18 @@ export {
   announceVersion,
   FIRST_LEVEL,
   LEVEL,
+  LIFE_END_LEVEL,
+  LOG_END_LEVEL,
+  NARROW_POSITION_LEVEL,
+  OLDEST_LEVEL,
   readVersion,
+  UNCOMPARED_LEVEL,
+  UPGRADE_ADVICE,
   versionTooOld,
 } from './levels.js'
 export { LIMITS } from './limits.js'
 export type { LogFields, Logger } from './logger.js'
+export type { CopyPlan } from './messages/copy.js'
 export type { Accepted, DeclineReason } from './messages/creation.js'
 export {
   createNodeMessageChecker,
@@ -48,6 +55,7 @@ export {
   splitInternalName,
   successorName,
 } from './names.js'
+export { isStatementFailure } from './operations/across.js'
 export type {
   BackupListRequest,
   Reservations,
@@ -72,6 +80,7 @@ export type {
   OutcomeOperation,
   WatchOperation,
 } from './operations/declaration.js'
+export { type FieldForm, type FieldTable, levelFor, OPERATION_FIELDS } from './operations/field-traits.js'
 export type { ExportFormat, ImportFormat, ImportSettings } from './operations/files.js'
 export type { HistoryRequest, Moment } from './operations/history.js'
 export type { JobFilter } from './operations/jobs.js'
@@ -120,6 +129,8 @@ export {
   type LogEntry,
   type LogRead,
   parsePosition,
+  SET_BACK_STEP,
+  setBacksOf,
 } from './operations/results/history.js'
 export {
   decisiveJob,
@@ -192,6 +203,17 @@ export {
   timeLimitMs,
 } from './operations/traits.js'
 export {
+  COPY_PIECE_BYTES,
+  type CopyPiece,
+  CopyPieceSchema,
+  FETCHED_SEED_MAX_BYTES,
+  FILE_PROTOCOL,
+  type FileRequest,
+  FileRequestSchema,
+  type PieceRequest,
+} from './peers/file-requests.js'
+export { HISTORY_FILL_PROTOCOL, type HistoryFill, HistoryFillSchema } from './peers/history-fill.js'
+export {
   HISTORY_REPORT_PROTOCOL,
   HISTORY_REPORTS_MAX,
   type HistoryGrowth,
@@ -205,12 +227,37 @@ export {
   LeasePacketSchema,
   STANDING_LEASE_PROTOCOL,
 } from './peers/leases.js'
+export { LOG_END_PROTOCOL, LogEndAnswerSchema, LogEndQuestionSchema } from './peers/log-end-question.js'
 export { MEMBERS_PROTOCOL, type MemberList, MemberListSchema } from './peers/member-list.js'
+export { PAGE_LOG_PROTOCOL, type PageLogOffer, PageLogRequestSchema } from './peers/page-log-requests.js'
+export {
+  QUARANTINE_PROTOCOL,
+  QUARANTINE_QUESTION_MAX,
+  type QuarantinedReplicas,
+  QuarantinedReplicasSchema,
+} from './peers/quarantine-question.js'
 export { RAFT_REPORT_PROTOCOL, type RaftPacket, RaftPacketSchema, type RaftReport } from './peers/raft-reports.js'
+export {
+  SLEEPERS_PROTOCOL,
+  SleeperRequestSchema,
+  type SleeperShare,
+  type SleepQuestions,
+} from './peers/sleeper-requests.js'
 export { DataVersionRequestSchema } from './peers/watch-schema.js'
 export { type Ballot, compareBallots, compareText, PeerIdSchema, ZERO_BALLOT } from './records/ballot.js'
 export type { VectorClock } from './records/clock-schema.js'
-export { AWAITED_LIFE, type FindDatabase, lifeOf, stateOfKeyLife } from './records/database-life.js'
+export { BRANCH_POINTS_MAX } from './records/copy-sources.js'
+export {
+  AWAITED_LIFE,
+  type FindDatabase,
+  hasLifeEnded,
+  isOfLife,
+  type LifeMark,
+  lifeIdOf,
+  lifeOf,
+  presentLifeOf,
+  stateOfKeyLife,
+} from './records/database-life.js'
 export { databasesOfKey, hasKeyEnded, idOfKey, recordOfKey } from './records/key-life.js'
 export { type KeyGrant, type KeyRecord, KeyRecordSchema } from './records/key-record.js'
 export type { ReplicaMove } from './records/placement-records.js'
@@ -230,27 +277,58 @@ export {
 } from './records/records.js'
 export type { ContentHash } from './records/replica-findings.js'
 export type { Roster, RosterMember } from './records/roster-record.js'
+export { EMPTY_HASH, lacksMigration, readStamp, type StampRecord } from './records/schema-stamp.js'
 export type { SettingEntry, SettingsRecord, SettingValue, SettingValues } from './records/settings-record.js'
 export { SettingValuesSchema } from './records/settings-record.js'
+export { SYNC_FRAME_BYTES, SYNC_PAGE_BYTES, SYNC_PART_PAGES, type SyncClaim, type SyncMark } from './records/sync.js'
 export type { AuditAction, AuditEntry, AuditLog } from './requests/audit.js'
 export { Cancellation, type CancelSignal } from './requests/cancellation.js'
-export type { RateState } from './requests/client-protocol.js'
+export type { RateState, RawRequest } from './requests/client-protocol.js'
 export {
   CLIENT_PROTOCOL,
   type ClientRequest,
   type ClientResponse,
   type ResultMeta,
 } from './requests/client-protocol.js'
-export { ClientRequestSchema, JoinRoleSchema } from './requests/client-protocol-schema.js'
-export { type ForwardRequest, ForwardRequestSchema, type Principal } from './requests/forward.js'
+export {
+  ClientRequestSchema,
+  JoinRoleSchema,
+  RawClientHeadSchema,
+  type RawHead,
+} from './requests/client-protocol-schema.js'
+export {
+  type ForwardRequest,
+  ForwardRequestSchema,
+  type NarrowRights,
+  type Principal,
+  RawForwardHeadSchema,
+} from './requests/forward.js'
 export { importSettingsOf, settingsOfFileName } from './requests/import-settings.js'
 export { commitInSteps } from './requests/open-transactions.js'
+export {
+  decodeRawResponse,
+  decodeWithBody,
+  encodeWithBody,
+  isJsonMessage,
+  isRawResult,
+  RAW_MAX_CHARS,
+  type RawForms,
+  type RawResult,
+} from './requests/raw-request.js'
 export { checkArgumentCount, checkStatementCount } from './requests/statement-count.js'
 export { isStatementRefusal } from './requests/statement-refusal.js'
 export { streamStopped, tooManyStreams } from './requests/stream-errors.js'
-export { SETTING_NAMES } from './settings/settings.js'
+export {
+  type Heir,
+  type NamedSetting,
+  SETTING_NAMES,
+  SETTING_ROWS,
+  SETTINGS,
+  type Setting,
+} from './settings/settings.js'
 export type { DatabaseSettings, Settings, SettingsChange, SettingsResult } from './settings/settings-forms.js'
-export { SETTINGS_CHANGE_FIELDS } from './settings/settings-schema.js'
+export { effectOf, SETTING_KINDS, writtenSetting } from './settings/settings-forms.js'
+export { SETTINGS_CHANGE_FIELDS, SETTINGS_FIELDS } from './settings/settings-schema.js'
 export {
   BYTES_PATTERN,
   DURATION_MAX_MS,

@@ -1,4 +1,4 @@
-export { Eraser, type EraserComponents, Throttle, withBytes } from '@dbcluster/jobs'
+export { Eraser, type EraserComponents, RestoreTests, Throttle, withBytes } from '@dbcluster/jobs'
 export { checkFreeSpace, FairScheduler, type LeaseHolder, openLeaseMemory, QueryGates } from '@dbcluster/replica'
 export type { QueryComponents } from './server/components.js'
 export type { GrantedLease, LeaseRenewal, LeaseReport, LeaseRequest } from './server/grant-lease.js'
@@ -10,4 +10,6 @@ export {
   leasedLevel,
   leasedRead,
 } from './server/leased-read.js'
+export { type ReadNowComponents, readNow } from './server/read-now.js'
 export { QueryService } from './server/service.js'
+export { PAGE_LOGS_FOLDER } from './sync/page-logs.js'

@@ -12,9 +12,9 @@ import {
   fromErrorBody,
   type Operation,
   type Principal,
+  SLEEPERS_PROTOCOL,
   type StopRecord,
 } from '@dbcluster/protocol'
-import { SLEEPERS_PROTOCOL } from '@dbcluster/protocol/internal'
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
 import { QueryService } from '../src/index.js'

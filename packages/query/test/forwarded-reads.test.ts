@@ -2,11 +2,14 @@ import {
   type ClientResponse,
   DbClusterError,
   decodeMessage,
+  encodeWithBody,
+  isJsonMessage,
   type JsonRows,
   type Operation,
+  RAW_MAX_CHARS,
+  type RawForms,
   type WriteResult,
 } from '@dbcluster/protocol'
-import { encodeWithBody, isJsonMessage, RAW_MAX_CHARS, type RawForms } from '@dbcluster/protocol/internal'
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
 import { elapse, leasedNodes, NAME, PERIOD_MS, READ, WRITE } from './support/leased-nodes.js'
 import { CREDENTIAL } from './support/world.js'

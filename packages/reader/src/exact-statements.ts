@@ -1,5 +1,5 @@
 import { isWhole, type JsonRows } from '@dbcluster/protocol'
-import { Catalog, withRealTexts } from '@dbcluster/sql/internal'
+import { Catalog, withRealTexts } from '@dbcluster/sql'
 import type { DatabaseSyncInstance, StatementSyncInstance } from '@photostructure/sqlite'
 import { ExactJson } from './exact-json.js'
 import { addFastDistances, mayCallFastDistance } from './functions/fast-distances.js'

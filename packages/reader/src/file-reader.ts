@@ -1,6 +1,5 @@
 import { DATABASE_HEADER } from '@dbcluster/base'
-import type { JsonRows } from '@dbcluster/protocol'
-import type { ValueFormat } from '@dbcluster/protocol/internal'
+import type { JsonRows, ValueFormat } from '@dbcluster/protocol'
 import { isOlder } from '@dbcluster/sql'
 import { readOnce } from './connection.js'
 import { DEFAULT_BUDGET_MS } from './inline/budget.js'
@@ -41,7 +40,6 @@ export class FileReader {
   /**
    * Reads at once, in this process.
    * @returns the rows, or why {@link read} has to get them. `busy`: reads have used up this turn of the event loop
-   * @internal
    */
   readNow(job: ReadJob, times?: Times, format?: ValueFormat): JsonRows | MoveReason | 'busy' {
     return this.#turn.hasTime ? this.#readOne(this.#forWriter(job), times, format) : 'busy'
@@ -75,7 +73,7 @@ export class FileReader {
     })
   }
 
-  /** Lets a reader process rewrite a long statement. @throws ReadFailure `killed`, `unavailable`; the reason of the caller's signal @internal */
+  /** Lets a reader process rewrite a long statement. @throws ReadFailure `killed`, `unavailable`; the reason of the caller's signal */
   rewrite(job: RewriteJob, caller: Abortable): Promise<RewriteOutcome> {
     return this.#scheduler.read(job, caller.signal)
   }
@@ -103,7 +101,7 @@ export class FileReader {
     }
   }
 
-  /** Whether a small file has a malformed page. @internal */
+  /** Whether a small file has a malformed page. */
   isDamaged(file: DatabaseFile): boolean {
     return this.#pages.isDamaged(file)
   }

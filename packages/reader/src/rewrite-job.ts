@@ -1,7 +1,14 @@
 import { createCipheriv } from 'node:crypto'
 import { type ErrorBody, toDbClusterError, toErrorBody } from '@dbcluster/protocol'
-import { type BoundPlan, Dialect, type Engine, type KnownSchema } from '@dbcluster/sql'
-import { clauseOf, type RewriteContext, rewriteForRqlited } from '@dbcluster/sql/internal'
+import {
+  type BoundPlan,
+  clauseOf,
+  Dialect,
+  type Engine,
+  type KnownSchema,
+  type RewriteContext,
+  rewriteForRqlited,
+} from '@dbcluster/sql'
 import { createEvaluator } from './evaluate.js'
 import type { DatabaseFile } from './types.js'
 

@@ -1,5 +1,5 @@
 import type { JsonRows, SqlValue } from '@dbcluster/protocol'
-import type { RealArguments } from '@dbcluster/sql/internal'
+import type { RealArguments } from '@dbcluster/sql'
 
 /** The SQLite file of one run of an rqlited. */
 export interface DatabaseFile {
@@ -11,9 +11,9 @@ export interface DatabaseFile {
   readonly tenant?: string
   /** No read with this very object needs newer data than the first one. Reads in the calling process then skip the check for new commits. @default false */
   readonly isFixed?: boolean
-  /** No process has ever written the file. SQLite then needs no locks, and leaves no `-shm` file of 32 KiB beside it. @internal */
+  /** No process has ever written the file. SQLite then needs no locks, and leaves no `-shm` file of 32 KiB beside it. */
   readonly isImmutable?: boolean
-  /** It is one of many files that are read once each. A reader process reads it, and closes it again. @internal */
+  /** It is one of many files that are read once each. A reader process reads it, and closes it again. */
   readonly isReadOnce?: boolean
 }
 
@@ -30,7 +30,7 @@ export interface ReadStatement {
   readonly withTypes?: boolean
   /** The statement before a rewrite. The columns get their names and types from it. @default `sql` */
   readonly writtenSql?: string
-  /** With this, the statement turns a REAL into the text that a write would. @default it gets up to 17 digits @internal */
+  /** With this, the statement turns a REAL into the text that a write would. @default it gets up to 17 digits */
   readonly realArguments?: RealArguments | undefined
   /** Whether the statement is only compiled. Its result has the names and types of its columns, and no rows. @default false */
   readonly describesOnly?: boolean

@@ -1,5 +1,5 @@
 import { asReal, type JsonRows, type SqlArgument, type SqlValue } from '@dbcluster/protocol'
-import { Catalog, realArgumentsOf, withRealTexts } from '@dbcluster/sql/internal'
+import { Catalog, realArgumentsOf, withRealTexts } from '@dbcluster/sql'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import sqlite3InitModule, { type Database } from '@sqlite.org/sqlite-wasm'
 import { Connection, FileReader, type ReadStatement } from '../src/index.js'

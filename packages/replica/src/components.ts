@@ -79,6 +79,6 @@ export interface DatabaseComponents {
   readonly maxSizeBytes: number
   /** Whether the node archives writes in the backup store. If so, it also records who sent each write and what the outcome was. */
   readonly keepsHistory: boolean
-  /** The time of the network: for the times in writes, and for all that expires. @internal */
+  /** The time of the network: for the times in writes, and for all that expires. */
   readonly time: NetworkTime
 }

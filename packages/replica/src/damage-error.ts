@@ -1,4 +1,4 @@
-import { damageOf } from '@dbcluster/metadata/internal'
+import { damageOf } from '@dbcluster/metadata'
 import { type DatabaseRecord, DbClusterError } from '@dbcluster/protocol'
 
 /**

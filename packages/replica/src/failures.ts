@@ -4,13 +4,13 @@ import { outcomeOf } from '@dbcluster/rqlite'
 import {
   explainAlteration,
   explainDialect,
+  explainSchemaSize,
   lostRowsIn,
   type Marker,
   markerIn,
   RANDOM_ROWS_MAX_BYTES,
   type StatementPlan,
 } from '@dbcluster/sql'
-import { explainSchemaSize } from '@dbcluster/sql/internal'
 
 /**
  * Converts a write's failure into the error for the client. A timeout or cancellation becomes `OUTCOME_UNKNOWN` if the write may still be applied.

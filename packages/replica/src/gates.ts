@@ -60,7 +60,7 @@ export class QueryGates {
   #lastTouchMs = Number.NEGATIVE_INFINITY
   readonly #waitsBecause: (name: string) => string | undefined
   readonly #turnWaitMs: (name: string) => number | undefined
-  /** Operations that were refused with `DATABASE_WAKING`, at once or after their wait. @internal */
+  /** Operations that were refused with `DATABASE_WAKING`, at once or after their wait. */
   refusals = 0
 
   /**
@@ -192,7 +192,7 @@ export class QueryGates {
     for (const waiter of gate.waiters) waiter.pass(passed)
   }
 
-  /** Fails the operations that wait at a gate, because the database cannot wake. @internal */
+  /** Fails the operations that wait at a gate, because the database cannot wake. */
   refuse(name: string, error: DbClusterError): void {
     for (const waiter of this.#gates.get(name)?.waiters ?? []) waiter.fail(error)
   }

@@ -1,4 +1,4 @@
-export { readCatalog } from '@dbcluster/reader/internal'
+export { readCatalog } from '@dbcluster/reader'
 export { hasCaughtUp } from './catch-up.js'
 export { Changes } from './changes.js'
 export { type CheckedOperation, type CheckedStatement, checkStatements } from './check-statements.js'

@@ -1,8 +1,6 @@
-import type { DataOperation, RowsResult } from '@dbcluster/protocol'
-import type { NarrowRights } from '@dbcluster/protocol/internal'
+import type { DataOperation, NarrowRights, RowsResult } from '@dbcluster/protocol'
 import type { ReadStatement } from '@dbcluster/reader'
-import { transactionControl } from '@dbcluster/sql'
-import { schemaCheckOf, type TableKinds } from '@dbcluster/sql/internal'
+import { schemaCheckOf, type TableKinds, transactionControl } from '@dbcluster/sql'
 import type { CheckedStatement } from './check-statements.js'
 import { atStatement } from './failures.js'
 

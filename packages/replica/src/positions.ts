@@ -1,5 +1,4 @@
-import { type DatabaseRecord, DbClusterError, lifeOf } from '@dbcluster/protocol'
-import { lifeIdOf } from '@dbcluster/protocol/internal'
+import { type DatabaseRecord, DbClusterError, lifeIdOf, lifeOf } from '@dbcluster/protocol'
 
 /*
  * A position names one state of a database, the same on all nodes: `GENERATION.LIFE.CLUSTER.RECOVERY/VERSION/RUN`.

@@ -4,8 +4,7 @@ import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import type { NodeKeysInit } from '../src/files/node-keys.js'
-import { createLogger, openNodeKeys } from '../src/index.js'
-import { formatSecret, generateSecret, keysOfSecret, publicKeyOf } from '../src/internal.js'
+import { createLogger, formatSecret, generateSecret, keysOfSecret, openNodeKeys, publicKeyOf } from '../src/index.js'
 
 const SECRET = '3f9a1c77e02b5d48a6c1f0937be4285d9c60a1f3e7d2b8450c9e6a17f4d3b208'
 const hex = (key: Uint8Array): string => Buffer.from(key).toString('hex')

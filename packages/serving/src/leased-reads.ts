@@ -1,6 +1,6 @@
 import { Deadline } from '@dbcluster/base'
 import type { OperationOf, TransportAnswer, TransportCallOptions } from '@dbcluster/client'
-import type { ReadNow } from '@dbcluster/gateway/internal'
+import type { ReadNow } from '@dbcluster/gateway'
 import type { Consistency, Operation, OperationName } from '@dbcluster/protocol'
 import {
   type DeclineReason,
@@ -10,8 +10,9 @@ import {
   type LeasedReadComponents,
   leasedLevel,
   leasedRead,
+  type ReadNowComponents,
+  readNow,
 } from '@dbcluster/query'
-import { type ReadNowComponents, readNow } from '@dbcluster/query/internal'
 import { createSqlPlanner, refusingSqliteFaults, type SqlPlanner } from '@dbcluster/sql'
 import { type LeaseSource, type Leases, LeaseTable } from './leases.js'
 import { createReadCounters } from './metrics.js'

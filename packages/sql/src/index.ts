@@ -9,6 +9,8 @@ export {
 } from './application-id.js'
 export type { BoundPlan } from './bind.js'
 export { argumentValues, bind, bindTyped, typedArguments } from './bind.js'
+export { chained } from './chained.js'
+export { clientDefinition, type Unloadable } from './client-definition.js'
 export { type ConnectionCall, connectionCalls } from './connection-calls.js'
 export { foreignKeysPragma, hasNoEffect } from './connection-pragmas.js'
 export {
@@ -18,12 +20,18 @@ export {
   withOriginalTexts,
 } from './determinism/catalog-texts.js'
 export { CLOCK_QUERY, setClock } from './determinism/clock.js'
-export { checkReferences, lostRowsIn } from './determinism/dropped-references.js'
-export { afterDefinition, redefine } from './determinism/known-definitions.js'
 export {
-  type KnownSchema,
-  knownSchemaOf,
-} from './determinism/known-schema.js'
+  checkLosses,
+  checkReferences,
+  followLosses,
+  type Loss,
+  lostRowsIn,
+  mayBeMended,
+} from './determinism/dropped-references.js'
+export { showsEarlierRowid } from './determinism/earlier-rowid.js'
+export { checkExpansion } from './determinism/expansion.js'
+export { afterDefinition, redefine } from './determinism/known-definitions.js'
+export { factsOf, type KnownSchema, knownSchemaOf } from './determinism/known-schema.js'
 export {
   makeDeterministic,
   needsKnownSchema,
@@ -32,9 +40,20 @@ export {
 } from './determinism/make-deterministic.js'
 export { decodeDefault, type Marker, markerIn, otherTriggersIn, shortageIn } from './determinism/marker.js'
 export { originalDefinition } from './determinism/original-definition.js'
+export {
+  CREATE_POOL,
+  EMPTY_POOL,
+  fillPool,
+  POOL_NUMBERING,
+  type PoolNeed,
+  poolNeedOf,
+  usesPool,
+} from './determinism/pool.js'
 export { RANDOM_ROWS_MAX_BYTES } from './determinism/random-per-row.js'
 export type { SchemaRow } from './determinism/schema-row.js'
-export { MAY_BE_RANDOM } from './determinism/volatile-names.js'
+export { checkSchemaSize, explainSchemaSize } from './determinism/schema-size.js'
+export { usesTime } from './determinism/uses-time.js'
+export { MAY_BE_RANDOM, UUID_FUNCTIONS } from './determinism/volatile-names.js'
 export {
   type ConnectionPast,
   type DeterminismContext,
@@ -57,19 +76,28 @@ export { calledFunctions } from './dialect/unusable-definitions.js'
 export { decodeExactRows, wrapForExactValues } from './exact-values.js'
 export { firstCallOf, hasPhrase } from './find-code.js'
 export { plannerWithoutForeignKeys } from './foreign-keys-off.js'
-export { HIDDEN_TABLES, KEYS_TABLE, listsTables, withoutHiddenTable } from './hidden-table.js'
+export { FULL_TEXT_TABLES, mergeFullText } from './full-text.js'
+export { HIDDEN_TABLES, KEYS_TABLE, listsTables, PRAGMA_MARK_PREFIX, withoutHiddenTable } from './hidden-table.js'
 export { quoteIdentifier } from './identifier.js'
 export { significantTokens, tokenAt, tokenize } from './lexer.js'
+export { isLongRewrite, type RewriteContext, rewriteForRqlited } from './long-rewrite.js'
+export { canonicalTables, isSystemTable, plannerWithin, schemaCheckOf, type TableKinds } from './narrow.js'
 export {
   planStatement,
   type StatementKind,
   type StatementPlan,
 } from './plan.js'
-export { createSqlPlanner, type SqlPlanner, type SqlPlannerInit } from './planner.js'
+export { createSqlPlanner, LONG_SQL_CHARS, type SqlPlanner, type SqlPlannerInit } from './planner.js'
 export { isRead, requireRead } from './read.js'
+export { Catalog } from './real-text/catalog.js'
+export { printedAsText } from './real-text/conversions.js'
+export { mayHaveTwoTexts, type RealArguments, realArgumentsOf } from './real-text/real-arguments.js'
+export { REAL_FUNCTIONS, withRealTexts } from './real-text/with-real-texts.js'
 export {
+  clauseOf,
   exactReturning,
   type ReturnedColumns,
+  rememberClause,
   returningAsQuery,
   returnsOwnRows,
   withoutReturning,

@@ -1,5 +1,4 @@
-import type { DbClusterError } from '@dbcluster/protocol'
-import type { NarrowRights } from '@dbcluster/protocol/internal'
+import type { DbClusterError, NarrowRights } from '@dbcluster/protocol'
 import { foreignKeysPragma, hasNoEffect } from './connection-pragmas.js'
 import { asciiLower, isReservedName } from './identifier.js'
 import type { StatementPlan } from './plan.js'

@@ -62,7 +62,7 @@ export interface PlanLimits {
   readonly sqlMaxBytes?: number
   /** Largest number of a parameter. @default 32766 (`LIMITS.parameters`) */
   readonly parametersMax?: number
-  /** The text is a definition in its stored form, so it may use the pool of random values. @default false @internal */
+  /** The text is a definition in its stored form, so it may use the pool of random values. @default false */
   readonly isStored?: boolean
 }
 

@@ -23,7 +23,6 @@ export interface SqlPlanner {
   /**
    * Plans a long text in steps, so that the next call of `plan` need not hold the event loop.
    * @returns undefined for a text that needs none. It never rejects
-   * @internal
    */
   planAhead?(sql: string, pause: () => Promise<void>): Promise<void> | undefined
 }

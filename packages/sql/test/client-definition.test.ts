@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { clientDefinition as withEvaluator } from '../src/internal.js'
+import { clientDefinition as withEvaluator } from '../src/index.js'
 
 const clientDefinition = (stored: string) => withEvaluator(stored, () => 3)
 

@@ -1,6 +1,5 @@
 import type { ChangePage, DatabaseChange } from '@dbcluster/client'
-import { DbClusterError } from '@dbcluster/protocol'
-import { isStatementFailure } from '@dbcluster/protocol/internal'
+import { DbClusterError, isStatementFailure } from '@dbcluster/protocol'
 import type { DatabaseSyncInstance, StatementSyncInstance } from '@photostructure/sqlite'
 import { listed } from '../terminal/listed.js'
 import { BUSY_TIMEOUT_MS, type FileHeader } from './file-format.js'

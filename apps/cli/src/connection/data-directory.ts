@@ -3,8 +3,14 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createOperatorToken, OPERATOR_PURPOSE } from '@dbcluster/auth'
 import { DbClusterError } from '@dbcluster/protocol'
-import { createLogger, deriveKey, type KeysInit, type NetworkKeys } from '@dbcluster/runtime'
-import { readNetworkKeys, type SecretSource } from '@dbcluster/runtime/internal'
+import {
+  createLogger,
+  deriveKey,
+  type KeysInit,
+  type NetworkKeys,
+  readNetworkKeys,
+  type SecretSource,
+} from '@dbcluster/runtime'
 
 /** The app name to put in an operator's token when the request is not about a particular app. */
 const NO_APP = 'operator'

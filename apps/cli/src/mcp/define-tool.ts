@@ -1,5 +1,5 @@
 import type { OperationOf } from '@dbcluster/client'
-import { createEndpoint, createInputChecker } from '@dbcluster/gateway/internal'
+import { createEndpoint, createInputChecker } from '@dbcluster/gateway'
 import { mayChange, OPERATIONS, type OperationsWith } from '@dbcluster/protocol'
 import type { Tool as Listing } from '@modelcontextprotocol/server'
 import type { Call } from './call.js'

@@ -1,5 +1,5 @@
 import { Transform } from 'node:stream'
-import { tagExactArguments } from '@dbcluster/gateway/internal'
+import { tagExactArguments } from '@dbcluster/gateway'
 
 /** The protocol's SDK refuses a longer message, so more of a line need not wait here. */
 const LINE_MAX_CHARS = 10 * 1024 * 1024

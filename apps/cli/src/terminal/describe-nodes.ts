@@ -4,9 +4,10 @@ import {
   type NetworkStatus,
   type NodeStatus,
   nodeLabel,
+  OLDEST_LEVEL,
   type RepairProgress,
+  UPGRADE_ADVICE,
 } from '@dbcluster/protocol'
-import { OLDEST_LEVEL, UPGRADE_ADVICE } from '@dbcluster/protocol/internal'
 import { table } from './table.js'
 
 /** Formats the output of `node list`: the nodes, any repairs and replica moves, and advice if an admission or an upgrade is unfinished. */

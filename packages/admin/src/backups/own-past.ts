@@ -1,7 +1,6 @@
 import type { Backups } from '@dbcluster/backup'
 import type { Coordinator } from '@dbcluster/coordinator'
-import { DbClusterError, internalName, lifeOf, type Principal } from '@dbcluster/protocol'
-import { lifeIdOf } from '@dbcluster/protocol/internal'
+import { DbClusterError, internalName, lifeIdOf, lifeOf, type Principal } from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
 
 /** A copy of a database's past data: a backup, a quarantined replica, or part of a history. An absent `network` means this network. */

@@ -5,13 +5,14 @@ import {
   formatDuration,
   hasLoneSurrogate,
   LIMITS,
+  type NamedSetting,
   parseBytes,
   parseDuration,
+  SETTING_ROWS,
   type SettingsChange,
   type SettingValue,
   type SettingValues,
 } from '@dbcluster/protocol'
-import { type NamedSetting, SETTING_ROWS } from '@dbcluster/protocol/internal'
 
 const LABEL_KEY = /^[A-Za-z0-9][A-Za-z0-9._/-]*$/
 /** Control characters, which could move the cursor of a terminal or forge a line of output. */

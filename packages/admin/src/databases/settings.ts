@@ -4,12 +4,13 @@ import {
   type DatabaseRecord,
   type DatabaseSettings,
   formatDuration,
+  SETTING_ROWS,
+  type Setting,
   type Settings,
   type SettingsChange,
   type SettingsResult,
   splitInternalName,
 } from '@dbcluster/protocol'
-import { SETTING_ROWS, type Setting } from '@dbcluster/protocol/internal'
 import { LEASE_MS } from '@dbcluster/replica'
 import type { AdminComponents } from '../components.js'
 import { readChange } from './read-change.js'

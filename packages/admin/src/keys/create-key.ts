@@ -10,11 +10,12 @@ import {
   type KeyGrant,
   type KeyRecord,
   LIMITS,
+  lifeIdOf,
   lifeOf,
   type Operation,
   type Principal,
+  presentLifeOf,
 } from '@dbcluster/protocol'
-import { lifeIdOf, presentLifeOf } from '@dbcluster/protocol/internal'
 import type { AdminComponents } from '../components.js'
 import { notFound } from '../find-database.js'
 

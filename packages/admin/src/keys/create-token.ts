@@ -1,8 +1,16 @@
 import { authorize, CREDENTIAL_MAX_CHARS } from '@dbcluster/auth'
-import { DbClusterError, internalName, LIMITS, lifeOf, type Operation, type TokenInfo } from '@dbcluster/protocol'
-import { lifeIdOf, type NarrowRights } from '@dbcluster/protocol/internal'
+import {
+  DbClusterError,
+  internalName,
+  LIMITS,
+  lifeIdOf,
+  lifeOf,
+  type NarrowRights,
+  type Operation,
+  type TokenInfo,
+} from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
-import { canonicalTables, isSystemTable } from '@dbcluster/sql/internal'
+import { canonicalTables, isSystemTable } from '@dbcluster/sql'
 import type { AdminComponents } from '../components.js'
 import { notFound } from '../find-database.js'
 

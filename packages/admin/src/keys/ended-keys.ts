@@ -1,6 +1,5 @@
 import { authorize } from '@dbcluster/auth'
-import { internalName, type Principal } from '@dbcluster/protocol'
-import { hasLifeEnded } from '@dbcluster/protocol/internal'
+import { hasLifeEnded, internalName, type Principal } from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
 import type { AdminComponents } from '../components.js'
 import { type KeyListComponents, keysNaming } from './keys.js'

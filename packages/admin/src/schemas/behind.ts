@@ -1,14 +1,14 @@
 import { authorize } from '@dbcluster/auth'
-import { originalOf, stampOf, templatesOf } from '@dbcluster/metadata/internal'
+import { originalOf, stampOf, templatesOf } from '@dbcluster/metadata'
 import { Selection, viewOf } from '@dbcluster/monitor'
 import {
   type DatabaseRecord,
   type Operation,
   type OperationResults,
+  readStamp,
   type SchemaGroup,
   splitInternalName,
 } from '@dbcluster/protocol'
-import { readStamp } from '@dbcluster/protocol/internal'
 import type { RequestContext } from '@dbcluster/replica'
 import type { AdminComponents } from '../components.js'
 import { existing } from '../find-database.js'

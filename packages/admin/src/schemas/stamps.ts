@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
 import { LruMap } from '@dbcluster/base'
 import type { SchemaGroup } from '@dbcluster/protocol'
-import { EMPTY_HASH, lacksMigration, readStamp } from '@dbcluster/protocol/internal'
+import { EMPTY_HASH, lacksMigration, readStamp } from '@dbcluster/protocol'
 import { type HeldLease, readCatalog } from '@dbcluster/replica'
 import { originalDefinition } from '@dbcluster/sql'
 import { DEFINITIONS, type Definition, normalizedSchema } from '../databases/compare-schemas.js'

@@ -1,13 +1,15 @@
 /** Finds the deleted and replaced databases in a drained node's quarantine that have another copy. Only those may go (invariant I5). */
 import type { Backups } from '@dbcluster/backup'
 import type { Coordinator } from '@dbcluster/coordinator'
-import { createChecker, decodeMessage, encodeMessage } from '@dbcluster/protocol'
 import {
+  createChecker,
+  decodeMessage,
+  encodeMessage,
   QUARANTINE_PROTOCOL,
   QUARANTINE_QUESTION_MAX,
   type QuarantinedReplicas,
   QuarantinedReplicasSchema,
-} from '@dbcluster/protocol/internal'
+} from '@dbcluster/protocol'
 import type { RemovedReplicas } from '@dbcluster/rqlite'
 import type { AdminComponents } from '../components.js'
 

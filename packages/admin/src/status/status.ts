@@ -4,8 +4,8 @@ import {
   pendingMove,
   type ReplicaCondition,
   toldCondition,
+  toldState,
 } from '@dbcluster/metadata'
-import { toldState } from '@dbcluster/metadata/internal'
 import { isWriteStuck, labelsField, summaryWithStuck } from '@dbcluster/monitor'
 import { databaseAwakeBecause, replicaAwakeBecause } from '@dbcluster/monitor/usage'
 import {

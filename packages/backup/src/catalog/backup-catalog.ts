@@ -49,7 +49,6 @@ export interface SavedBackup {
 export class BackupCatalog {
   readonly store: BackupStore
   readonly network: string
-  /** @internal */
   readonly setBackMarks: SetBackMarks
   readonly #marks: Marks
 

@@ -1,4 +1,4 @@
-import { setBacksOf } from '@dbcluster/protocol/internal'
+import { setBacksOf } from '@dbcluster/protocol'
 import type { BackupCatalog } from './backup-catalog.js'
 import { backupsInOrder, groupsOf } from './copy-order.js'
 import { type Backup, type Databases, type EndMark, endKeyOf } from './listing.js'

@@ -1,5 +1,5 @@
 import type { CopyPosition } from '@dbcluster/protocol'
-import { setBacksOf } from '@dbcluster/protocol/internal'
+import { setBacksOf } from '@dbcluster/protocol'
 import type { Backup } from './listing.js'
 
 /** What orders a copy of a database, in the store or in the quarantine of a node. */

@@ -20,7 +20,7 @@ export interface Copy {
   readonly needsPosition?: boolean | undefined
   /** The present time. @default `takenAtMs` */
   readonly nowMs?: number
-  /** @internal The backups of the database, if they were just listed. */
+  /** The backups of the database, if they were just listed. */
   readonly listed?: readonly Backup[] | undefined
   /** Called with the number of bytes that the store has received. */
   readonly onStored?: ((bytes: number) => void) | undefined

@@ -1,5 +1,4 @@
-import { compareHistoryPositions, type HistoryPosition } from '@dbcluster/protocol'
-import { setBacksOf } from '@dbcluster/protocol/internal'
+import { compareHistoryPositions, type HistoryPosition, setBacksOf } from '@dbcluster/protocol'
 import { type BackupName, folderOf } from './backup-name.js'
 import { formatStamp, parseStamp } from './stamp.js'
 

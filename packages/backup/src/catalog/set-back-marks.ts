@@ -1,5 +1,5 @@
 import type { CopyPosition } from '@dbcluster/protocol'
-import { SET_BACK_STEP, setBacksOf } from '@dbcluster/protocol/internal'
+import { SET_BACK_STEP, setBacksOf } from '@dbcluster/protocol'
 import type { Marks } from '../store/marks.js'
 import { type BackupName, folderOf } from './backup-name.js'
 

@@ -1,5 +1,4 @@
-import { type CopyPosition, compareHistoryPositions, type Logger } from '@dbcluster/protocol'
-import { SET_BACK_STEP, setBacksOf } from '@dbcluster/protocol/internal'
+import { type CopyPosition, compareHistoryPositions, type Logger, SET_BACK_STEP, setBacksOf } from '@dbcluster/protocol'
 import type { BackupCatalog } from './backup-catalog.js'
 import { backupsInOrder, comparePositions } from './copy-order.js'
 import type { Backup, Listing } from './listing.js'

@@ -1,4 +1,4 @@
-import type { SyncMark } from '@dbcluster/protocol/internal'
+import type { SyncMark } from '@dbcluster/protocol'
 import { deleteAllIn, keysIn } from '../store/backup-store.js'
 import { writeJson } from '../store/small-entries.js'
 import type { BackupCatalog } from './backup-catalog.js'

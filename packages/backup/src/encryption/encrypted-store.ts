@@ -28,7 +28,7 @@ export interface EncryptionInit {
    * @default true with keys, unless the nodes have used the store before the key, and `encryptAll` has not run since
    */
   readonly isStrict?: boolean | undefined
-  /** This node has used the store before the key, so it allows unencrypted entries for all nodes. @internal */
+  /** This node has used the store before the key, so it allows unencrypted entries for all nodes. */
   readonly earlier?: { onAllowed(): Promise<void> } | undefined
   /** The marks are listed again after this time, and when an entry cannot be decrypted. @default 60_000 */
   readonly trustMs?: number
@@ -96,7 +96,6 @@ export class EncryptedStore implements BackupStore {
     return this.#store.list(folder, signal)
   }
 
-  /** @internal */
   async listKeys(folder: string, signal: AbortSignal): Promise<readonly string[]> {
     await this.checkKeys(signal)
     return keysIn(this.#store, folder, signal)

@@ -32,7 +32,7 @@ export interface OwnNetwork {
   readonly revision: number
   /** Which of its nodes writes the record: that with rank 0; the others a minute apart, if it does not. */
   readonly rank: number
-  /** Takes from the node's keys each right that these stored versions of them have lost. @internal */
+  /** Takes from the node's keys each right that these stored versions of them have lost. */
   readonly endKeys: (stored: NetworkContent['keys']) => Promise<void>
 }
 
@@ -44,7 +44,7 @@ export interface FoundNetwork extends SavedNetwork {
 interface Components {
   own(): OwnNetwork | undefined
   nowMs(): number
-  /** Aborts when the node stops. @internal */
+  /** Aborts when the node stops. */
   readonly signal?: AbortSignal
 }
 
@@ -53,7 +53,6 @@ export class NetworkBackups {
   readonly #store: BackupStore
   readonly #catalog: NetworkCatalog
   readonly #components: Components
-  /** @internal */
   readonly recent: RecentChanges
   #digested: Digested | undefined
   #hasComparedKeys = false
@@ -94,7 +93,7 @@ export class NetworkBackups {
 
   /**
    * Revokes the keys that the last intact record has as revoked, unless this process has done that. Its disk may have been set back.
-   * @throws DbClusterError `BACKUP_STORE_FAILED`, `NOT_ADMITTED` @internal
+   * @throws DbClusterError `BACKUP_STORE_FAILED`, `NOT_ADMITTED`
    */
   async endReturnedKeys(signal: AbortSignal): Promise<void> {
     const own = this.#components.own()

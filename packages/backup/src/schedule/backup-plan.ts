@@ -25,13 +25,13 @@ export interface Subject {
    * An awake one is copied by its leader's node.
    */
   readonly rank: number
-  /** @internal It waits for no other copy, and its further changes do not restart the wait of a higher rank. */
+  /** It waits for no other copy, and its further changes do not restart the wait of a higher rank. */
   readonly isUrgent?: boolean | undefined
   /** The database's own settings. Absent: it has none. */
   readonly settings?: SettingValues | undefined
-  /** @internal Its log begins after a snapshot of an empty file. */
+  /** Its log begins after a snapshot of an empty file. */
   readonly beganEmpty?: boolean | undefined
-  /** @internal When this node last learned that a replica was damaged. */
+  /** When this node last learned that a replica was damaged. */
   readonly damagedAtMs?: number | undefined
   /** Of a replica whose database has ended: when this node set it aside, and what it holds. */
   readonly removedAtMs?: number

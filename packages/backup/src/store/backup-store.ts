@@ -32,7 +32,7 @@ export interface BackupStore {
   get(key: string, signal: AbortSignal): AsyncIterable<Uint8Array>
   /** All entries below a folder, sorted by key; none where there is no such folder. */
   list(folder: string, signal: AbortSignal): Promise<readonly StoredEntry[]>
-  /** @internal The keys of the same entries, for a store in which each size costs a call. */
+  /** The keys of the same entries, for a store in which each size costs a call. */
   listKeys?(folder: string, signal: AbortSignal): Promise<readonly string[]>
   /** The names of the folders in a folder, in any order. Without this method, callers list all entries. */
   folders?(folder: string, signal: AbortSignal): Promise<readonly string[]>

@@ -82,7 +82,6 @@ export class DirectoryStore implements BackupStore {
     return entries
   }
 
-  /** @internal */
   async listKeys(folder: string, signal: AbortSignal): Promise<readonly string[]> {
     const call = this.#caller(`list ${folder || 'its entries'}`, signal)
     await call(() => this.#checkPresent())

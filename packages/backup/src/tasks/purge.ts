@@ -23,7 +23,7 @@ export interface PurgeOptions {
   readonly signal: AbortSignal
   /** The last generation to purge. It must already be deleted or replaced. @default everything before the current state */
   readonly through?: number | undefined
-  /** Also purges generations after `through` that only abandoned disks had. The node's record of the name must be current. @default false @internal */
+  /** Also purges generations after `through` that only abandoned disks had. The node's record of the name must be current. @default false */
   readonly withAbandoned?: boolean
   /** Called with the fraction of the work that is done, from 0 to 1. */
   readonly onProgress?: ((progress: number) => void) | undefined

@@ -7,15 +7,15 @@ import type {
   SettingValue,
   SettingValues,
   StopRecord,
+  SyncMark,
 } from '@dbcluster/protocol'
-import type { SyncMark } from '@dbcluster/protocol/internal'
 import type { Verification } from './replica/integrity.js'
 
 /** A log of pages that wants the next generation. */
 interface SyncClaimRequest {
   readonly log: string
   readonly seed: number
-  /** The claims that the backup store remembers. @internal */
+  /** The claims that the backup store remembers. */
   readonly marks?: readonly SyncMark[]
 }
 
@@ -137,7 +137,6 @@ export interface CallerRequests {
    * differ from those of the others is compared with them first.
    * @param about.scrub also compares an awake replica with the others: with `routine` at most once a day
    * @param about.isForRead compares nothing. A comparison reads the file too, and would wait for itself
-   * @internal
    */
   verify(about: Named & { readonly scrub?: 'routine' | 'now' | undefined; readonly isForRead?: true }): Verification
   /**

@@ -8,11 +8,11 @@ import {
   type NodeInfo,
   type NodeMessage,
   nodeLabel,
+  OLDEST_LEVEL,
   type Roster,
   type RosterMember,
   recordKey,
 } from '@dbcluster/protocol'
-import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
 import type { CoordinatorConfig } from './config.js'
 import type { CoordinatorEffect, LogEffect } from './events.js'
 import { AcceptorTable } from './network/consensus/acceptor-table.js'
@@ -98,7 +98,7 @@ export abstract class CoreContext {
     this.#write(key, value)
   }
 
-  /** @internal Stores the reports of other nodes that have waited long enough. */
+  /** Stores the reports of other nodes that have waited long enough. */
   protected storeDueReports(): void {
     if (this.isDue(this.#unstored.dueMs)) this.#storeReports()
   }
@@ -128,7 +128,7 @@ export abstract class CoreContext {
     for (const { peerId } of this.members) this.send(peerId, message)
   }
 
-  /** @internal The names in `discovery.founders`. */
+  /** The names in `discovery.founders`. */
   get founders(): readonly string[] {
     return this.config.founders
   }
@@ -147,7 +147,7 @@ export abstract class CoreContext {
     return this.members.some((member) => member.peerId === peerId && member.incarnation === incarnation)
   }
 
-  /** @internal Whether the network is too old for this release, or this node has not learnt its level. `dormancy.ts` lists what it does then. */
+  /** Whether the network is too old for this release, or this node has not learnt its level. `dormancy.ts` lists what it does then. */
   get isDormant(): boolean {
     return this.level < OLDEST_LEVEL
   }
@@ -221,7 +221,7 @@ export abstract class CoreContext {
     this.#keep(this.table.merge(records).changed)
   }
 
-  /** @internal Like {@link merge}, for an update whose sender expects no response. */
+  /** Like {@link merge}, for an update whose sender expects no response. */
   mergeUpdate(records: readonly MetadataRecord[]): void {
     const before = new Map(records.map(recordKey).map((key) => [key, this.table.get(key)]))
     const mayWait = (record: MetadataRecord): boolean =>
@@ -234,7 +234,7 @@ export abstract class CoreContext {
     if (changed !== undefined) this.#keep([changed], { type: 'METADATA_UPDATE', records: [changed] })
   }
 
-  /** @internal Like {@link share}, for a change that only one node needs at once. */
+  /** Like {@link share}, for a change that only one node needs at once. */
   shareWith(peerId: string, changed: MetadataRecord | undefined): void {
     if (changed === undefined) return
     this.#keep([changed])

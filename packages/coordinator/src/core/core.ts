@@ -15,7 +15,6 @@ const MAX_ROUNDS = 10
  * same events at the same times give the same effects, which is what the simulation rests on.
  */
 export class CoordinatorCore extends CoreContext {
-  /** @internal */
   readonly parts: Parts
   readonly #receivers: Receivers
   readonly #ticking: readonly { tick(): void }[]

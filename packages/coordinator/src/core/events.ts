@@ -2,6 +2,7 @@ import type { StoreWrite } from '@dbcluster/metadata'
 import type {
   AcceptorEntry,
   Ballot,
+  CopyPlan,
   DbClusterError,
   MetadataRecord,
   NodeInfo,
@@ -12,7 +13,6 @@ import type {
   RosterMember,
   StopRecord,
 } from '@dbcluster/protocol'
-import type { CopyPlan } from '@dbcluster/protocol/internal'
 import type { HostedReplicaRequest, ReplicaNews } from '@dbcluster/rqlite'
 import type { CallerRequest, CallerResult } from './caller-requests.js'
 import type { HostAnswer, HostQuestion, PortOffer } from './host-questions.js'
@@ -42,11 +42,11 @@ export interface LocalReplica {
   readonly recovery?: number
   /** The replica's state when it last fell asleep. The record is valid only for the run that it names. */
   readonly stopped?: StopRecord
-  /** A copy whose outcome this node does not know. The replica is held meanwhile. @internal */
+  /** A copy whose outcome this node does not know. The replica is held meanwhile. */
   readonly copy?: PendingCopy
-  /** The replica takes part only in copies with a higher term. @internal */
+  /** The replica takes part only in copies with a higher term. */
   readonly copyTerm?: number
-  /** The outcome of the last copy, while the replica's files may still have the old voters. @internal */
+  /** The outcome of the last copy, while the replica's files may still have the old voters. */
   readonly copied?: NonNullable<HostedReplicaRequest['copied']>
 }
 
@@ -86,9 +86,9 @@ export interface OldDisk {
 export interface Memory {
   readonly roster?: Roster | undefined
   readonly rosterVote?: RosterVote | undefined
-  /** The first roster of a network that several founders open together. @internal */
+  /** The first roster of a network that several founders open together. */
   readonly draft?: Roster | undefined
-  /** Whether this store was ever removed from the roster. @default false @internal */
+  /** Whether this store was ever removed from the roster. @default false */
   readonly wasRemoved?: boolean
   readonly acceptors: readonly AcceptorEntry[]
   readonly records: readonly MetadataRecord[]

@@ -17,7 +17,6 @@ import { isStopping } from './interrupted.js'
 
 /** What a coordinator knows now. Nothing here changes its state, and a coordinator that does not run knows nothing. */
 export abstract class CoordinatorView {
-  /** @internal */
   protected core: CoordinatorCore | undefined
 
   /** A usable database: established and not deleted. */
@@ -50,12 +49,12 @@ export abstract class CoordinatorView {
     return this.core?.ownReplica(name) ?? { awakeBecause: undefined, leaderless: false }
   }
 
-  /** @internal The stop record of the local replica, if it may begin a proof of sleep. */
+  /** The stop record of the local replica, if it may begin a proof of sleep. */
   certainStop(name: string): StopRecord | undefined {
     return certainStop(this.core?.parts.replicas.inspect(name))
   }
 
-  /** @internal The Raft id of the local replica, if it confirms that another node's replica sleeps with every write. */
+  /** The Raft id of the local replica, if it confirms that another node's replica sleeps with every write. */
   voteOnSleep(from: string, question: SleepQuestion): string | undefined {
     return voteOnSleep(this.core?.parts.replicas.inspect(question.name), from, question)
   }
@@ -65,7 +64,7 @@ export abstract class CoordinatorView {
     return this.core?.parts.places.counts
   }
 
-  /** @internal The members that wait with an old disk, and those that run twice. */
+  /** The members that wait with an old disk, and those that run twice. */
   get doubtedMembers(): Readonly<Record<'old' | 'cloned', readonly string[]>> | undefined {
     return this.core?.parts.setBack.doubtedMembers
   }
@@ -92,7 +91,7 @@ export abstract class CoordinatorView {
     return this.core?.admitted ?? false
   }
 
-  /** @internal Whether this node is a member, and its metadata has matched that of a majority since its start. */
+  /** Whether this node is a member, and its metadata has matched that of a majority since its start. */
   get hasCaughtUp(): boolean {
     return this.admitted && this.core?.parts.sync.synced === true
   }
@@ -102,17 +101,17 @@ export abstract class CoordinatorView {
     return this.core?.level ?? FIRST_LEVEL
   }
 
-  /** @internal Why this node is dormant in its network, and what its operator can do. */
+  /** Why this node is dormant in its network, and what its operator can do. */
   get upgradeWait(): NetworkStatus['waiting'] {
     return this.core?.parts.levels.upgradeWait
   }
 
-  /** @internal Why this node is not a member yet, and what its operator can do. */
+  /** Why this node is not a member yet, and what its operator can do. */
   get admissionWait(): AdmissionWait {
     return this.core?.parts.membership.wait ?? admissionWait(undefined, [])
   }
 
-  /** @internal Why this member admits no further node now. */
+  /** Why this member admits no further node now. */
   get admissionRisk(): AdmissionWait | undefined {
     return this.core?.parts.membership.admissionRisk
   }

@@ -133,7 +133,7 @@ export class Coordinator extends CoordinatorView {
     return result as ReturnType<CallerRequests[K]>
   }
 
-  /** @internal Why the replicas of this node, or those that it rebuilds, are not ready since its start. Undefined once they are. */
+  /** Why the replicas of this node, or those that it rebuilds, are not ready since its start. Undefined once they are. */
   async whyNotReady(): Promise<string | undefined> {
     const check = this.core?.parts.readiness.check()
     for (let step = check?.next(); this.core !== undefined && step !== undefined; step = check?.next()) {

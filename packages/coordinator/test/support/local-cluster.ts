@@ -6,9 +6,9 @@ import {
   type NodeMessage,
   type NodeMessageOf,
   type NodeMessageType,
+  OLDEST_LEVEL,
   type Roster,
 } from '@dbcluster/protocol'
-import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
 import type { CallerResult } from '../../src/core/caller-requests.js'
 import { type CoordinatorInit, resolveConfig } from '../../src/core/config.js'
 import { CoordinatorCore } from '../../src/core/core.js'

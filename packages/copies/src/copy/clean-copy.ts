@@ -1,5 +1,4 @@
-import { quoteIdentifier } from '@dbcluster/sql'
-import { FULL_TEXT_TABLES, mergeFullText } from '@dbcluster/sql/internal'
+import { FULL_TEXT_TABLES, mergeFullText, quoteIdentifier } from '@dbcluster/sql'
 import type { JobContext, Jobs } from '../jobs.js'
 import { type Database, firstValue, openDatabase, rowsOf } from '../open-database.js'
 

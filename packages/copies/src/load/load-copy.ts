@@ -1,6 +1,13 @@
 import { renameSync } from 'node:fs'
-import { calledFunctions, isOlder, isVectorIndex, OLDEST_ENGINE, originalDefinition } from '@dbcluster/sql'
-import { CREATE_POOL, usesPool } from '@dbcluster/sql/internal'
+import {
+  CREATE_POOL,
+  calledFunctions,
+  isOlder,
+  isVectorIndex,
+  OLDEST_ENGINE,
+  originalDefinition,
+  usesPool,
+} from '@dbcluster/sql'
 import type { JobContext, JobResults, Jobs } from '../jobs.js'
 import { type Database, openDatabase } from '../open-database.js'
 import { importedApplicationId, keepApplicationId } from '../schema/application-id.js'

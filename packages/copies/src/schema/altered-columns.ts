@@ -1,5 +1,4 @@
-import { conversionOf, quoteIdentifier } from '@dbcluster/sql'
-import { chained } from '@dbcluster/sql/internal'
+import { chained, conversionOf, quoteIdentifier } from '@dbcluster/sql'
 import { messageOf } from '../failure-of.js'
 import { type Database, firstValue, rowsOf } from '../open-database.js'
 import type { OnNote } from '../text/line-error.js'

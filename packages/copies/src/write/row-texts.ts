@@ -1,5 +1,4 @@
-import { quoteIdentifier } from '@dbcluster/sql'
-import { chained } from '@dbcluster/sql/internal'
+import { chained, quoteIdentifier } from '@dbcluster/sql'
 import { type Database, firstValue } from '../open-database.js'
 import type { TableShape } from './table-shape.js'
 

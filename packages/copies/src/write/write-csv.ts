@@ -1,6 +1,5 @@
 import { DbClusterError, needsApostrophe } from '@dbcluster/protocol'
-import { quoteIdentifier } from '@dbcluster/sql'
-import { chained } from '@dbcluster/sql/internal'
+import { chained, quoteIdentifier } from '@dbcluster/sql'
 import { type Database, firstValue } from '../open-database.js'
 import { isOwnTable } from '../schema/internal-tables.js'
 import type { Output } from './output.js'

@@ -1,6 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { quoteIdentifier } from '@dbcluster/sql'
-import { chained } from '@dbcluster/sql/internal'
+import { chained, quoteIdentifier } from '@dbcluster/sql'
 import { withBytesOfStrings } from '../load/text/text-window.js'
 import { type Database, firstValue, rowsOf } from '../open-database.js'
 import { ownersApplicationId } from '../schema/application-id.js'

@@ -1,6 +1,11 @@
 import type { OperationOf } from '@dbcluster/client'
-import { OPERATIONS, type Operation, type OperationResults, type OperationsWith } from '@dbcluster/protocol'
-import { OPERATION_FIELDS } from '@dbcluster/protocol/internal'
+import {
+  OPERATION_FIELDS,
+  OPERATIONS,
+  type Operation,
+  type OperationResults,
+  type OperationsWith,
+} from '@dbcluster/protocol'
 import type { TObject, TProperties, TSchema } from '@sinclair/typebox'
 import { DECLARED } from '../../generated/operations.js'
 import { createInputChecker } from '../request/input-checker.js'

@@ -1,5 +1,5 @@
+import type { FieldForm } from '@dbcluster/protocol'
 import { checkDatabaseName, DbClusterError, LIMITS, parseLabelFilters } from '@dbcluster/protocol'
-import type { FieldForm } from '@dbcluster/protocol/internal'
 import { type TProperties, type TSchema, Type } from '@sinclair/typebox'
 import { checkSql, type StatementInput, toStatement, toStatements } from '../request/statements.js'
 

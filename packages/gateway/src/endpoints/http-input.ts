@@ -1,4 +1,4 @@
-import type { FieldTable } from '@dbcluster/protocol/internal'
+import type { FieldTable } from '@dbcluster/protocol'
 import { type TObject, type TProperties, type TSchema, Type } from '@sinclair/typebox'
 import type { Fields } from '../response/body.js'
 import { FORMS, type Form } from './forms.js'

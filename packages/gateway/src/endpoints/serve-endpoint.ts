@@ -1,6 +1,5 @@
 import { pause } from '@dbcluster/base'
-import { DbClusterError, mayChange, type OperationName, type ResultMeta } from '@dbcluster/protocol'
-import { isRawResult } from '@dbcluster/protocol/internal'
+import { DbClusterError, isRawResult, mayChange, type OperationName, type ResultMeta } from '@dbcluster/protocol'
 import { type CallComponents, callNodes, timeLimitOf } from '../call-nodes.js'
 import { createBufferedGuard, type GuardComponents } from '../guards/guards.js'
 import { readJsonText } from '../read-json-text.js'

@@ -4,23 +4,27 @@ import {
   answerCursor,
   answerPipeline,
   answerV1,
+  LIBSQL_VALUES,
   readBaton,
   readCursor,
   readPipeline,
   readV1,
   SqlStream,
-  writeError,
-} from '@dbcluster/libsql'
-import {
-  LIBSQL_VALUES,
   singleStatementOf,
+  writeError,
   writeInSlices,
   writeSingleAnswer,
   writeSingleError,
   writeSingleRead,
-} from '@dbcluster/libsql/internal'
-import { DbClusterError, type ErrorBody, fromErrorBody, type RowsResult, valuesOf } from '@dbcluster/protocol'
-import { isRawResult } from '@dbcluster/protocol/internal'
+} from '@dbcluster/libsql'
+import {
+  DbClusterError,
+  type ErrorBody,
+  fromErrorBody,
+  isRawResult,
+  type RowsResult,
+  valuesOf,
+} from '@dbcluster/protocol'
 import { createSqlPlanner, isRead, type SqlPlanner, type StatementPlan } from '@dbcluster/sql'
 import { type CallComponents, callNodes } from '../call-nodes.js'
 import { jobLineOf, sendExport } from '../endpoints/files.js'

@@ -1,7 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { OperationOf } from '@dbcluster/client'
-import { type OperationResults, toDbClusterError } from '@dbcluster/protocol'
-import { SYNC_FRAME_BYTES, SYNC_PAGE_BYTES, SYNC_PART_PAGES } from '@dbcluster/protocol/internal'
+import {
+  type OperationResults,
+  SYNC_FRAME_BYTES,
+  SYNC_PAGE_BYTES,
+  SYNC_PART_PAGES,
+  toDbClusterError,
+} from '@dbcluster/protocol'
 import type { HttpResponse } from '../request/request.js'
 
 type SyncRequest = Omit<OperationOf<'sync'>, 'op' | 'database'>

@@ -1,6 +1,5 @@
 import { Slices } from '@dbcluster/base'
-import { DbClusterError, isInt64 } from '@dbcluster/protocol'
-import { endOfString } from '@dbcluster/protocol/internal'
+import { DbClusterError, endOfString, isInt64 } from '@dbcluster/protocol'
 
 /** A quote, a bracket, or a number that may need a tag. Below 16 digits, only a fraction that begins with 0 or 9 can round to a whole number. */
 const TOKEN = /["[\]{}]|(?<![\d.eE+-])-?(?:\d{16}|\d+(?:\.[09]|(?:\.\d+)?[eE]))[\d.eE+-]*/g

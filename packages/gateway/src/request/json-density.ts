@@ -1,5 +1,4 @@
-import { DbClusterError, LIMITS } from '@dbcluster/protocol'
-import { endOfString } from '@dbcluster/protocol/internal'
+import { DbClusterError, endOfString, LIMITS } from '@dbcluster/protocol'
 
 /** A shorter text is parsed in milliseconds, whatever it holds. */
 const CHECKED_FROM_CHARS = 256 * 1024

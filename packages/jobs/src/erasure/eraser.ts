@@ -28,7 +28,7 @@ export interface EraserComponents extends OtherCopiesComponents {
   readonly remains: Remains
   readonly backups: Pick<Backups, 'purge' | 'hasLastCopy'> | undefined
   readonly jobs: Pick<JobRunner, 'erase'>
-  /** Deletes the log of pages of a database that has ended. @internal */
+  /** Deletes the log of pages of a database that has ended. */
   readonly pageLogs: { settle(name: string): Promise<void> }
   readonly peerId: string
   readonly logger: Logger
@@ -77,7 +77,7 @@ export class Eraser {
     await this.#running
   }
 
-  /** Handles a request on `QUARANTINE_PROTOCOL`. Accept it from members only. @internal */
+  /** Handles a request on `QUARANTINE_PROTOCOL`. Accept it from members only. */
   async answerDrainedNode(payload: Uint8Array): Promise<Uint8Array> {
     return answerQuarantine(this.#components, payload)
   }

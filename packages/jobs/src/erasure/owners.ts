@@ -1,6 +1,5 @@
-import { originalOf } from '@dbcluster/metadata/internal'
-import { type DatabaseRecord, LIMITS } from '@dbcluster/protocol'
-import { isOfLife } from '@dbcluster/protocol/internal'
+import { originalOf } from '@dbcluster/metadata'
+import { type DatabaseRecord, isOfLife, LIMITS } from '@dbcluster/protocol'
 import { type Ancestor, decreedAncestors } from '../upgrader.js'
 
 /*

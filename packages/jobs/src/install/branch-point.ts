@@ -3,17 +3,18 @@
  * The position in the Raft log would not do, because a wake and an election add entries too.
  */
 import { dataVersionOf } from '@dbcluster/admin'
-import { type BranchPoint, branchPointsOf, stemsFromEarlier } from '@dbcluster/metadata/internal'
+import { type BranchPoint, branchPointsOf, stemsFromEarlier } from '@dbcluster/metadata'
 import {
+  BRANCH_POINTS_MAX,
   DbClusterError,
   type Decree,
   internalName,
+  isOfLife,
   LIMITS,
   type OperationResults,
   parsePosition,
   type SchemaDiff,
 } from '@dbcluster/protocol'
-import { BRANCH_POINTS_MAX, isOfLife } from '@dbcluster/protocol/internal'
 import type { RequestContext } from '@dbcluster/replica'
 import { isKnownEmpty, runOwn, TARGET_WAITS_MS, type TargetComponents } from './empty-target.js'
 import type { InstallRequest } from './plan.js'

@@ -11,15 +11,17 @@ import {
 } from '@dbcluster/admin'
 import type { Backup } from '@dbcluster/backup'
 import type { CallerRequest } from '@dbcluster/coordinator'
-import { branchPointsOf } from '@dbcluster/metadata/internal'
+import { branchPointsOf } from '@dbcluster/metadata'
 import {
   type DatabaseRecord,
   DbClusterError,
   internalName,
+  isOfLife,
+  LIFE_END_LEVEL,
+  type LifeMark,
   type Principal,
   splitInternalName,
 } from '@dbcluster/protocol'
-import { isOfLife, LIFE_END_LEVEL, type LifeMark } from '@dbcluster/protocol/internal'
 import type { RequestContext } from '@dbcluster/replica'
 import { isKnownEmpty, type TargetComponents } from './empty-target.js'
 import type { InstallRequest } from './plan.js'

@@ -5,15 +5,17 @@ import {
   type DatabaseRecord,
   DbClusterError,
   type Decree,
+  type Heir,
   internalName,
   LIMITS,
   OPERATIONS,
   type Principal,
   RESTORED_LABEL,
+  SETTING_ROWS,
+  SETTINGS,
   type SettingValue,
   type SettingValues,
 } from '@dbcluster/protocol'
-import { type Heir, SETTING_ROWS, SETTINGS } from '@dbcluster/protocol/internal'
 import { checkUnprotected, checkWritable, databaseFull } from '@dbcluster/replica'
 
 /** A request to create a database from a file. The database names have no app prefix. */

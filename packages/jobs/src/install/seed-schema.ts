@@ -1,16 +1,16 @@
 import type { AdminComponents, Stamps } from '@dbcluster/admin'
-import { stampOf, templateGenerationOf, templateIn, templateOf, templatesOf } from '@dbcluster/metadata/internal'
+import { stampOf, templateGenerationOf, templateIn, templateOf, templatesOf } from '@dbcluster/metadata'
 import {
   type DatabaseRecord,
   type Decree,
   internalName,
+  isOfLife,
   lifeOf,
   type Principal,
   type SchemaGroup,
   type SettingValues,
   type TransferStatus,
 } from '@dbcluster/protocol'
-import { isOfLife } from '@dbcluster/protocol/internal'
 import type { InstallRequest } from './plan.js'
 
 /** What {@link seedSchema} needs from the node. */

@@ -10,8 +10,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { type AdminComponents, type CopyComponents, existing, nodesUp } from '@dbcluster/admin'
 import { Deadline } from '@dbcluster/base'
 import type { CallerRequest } from '@dbcluster/coordinator'
-import { settingsOf } from '@dbcluster/metadata'
-import { refusalIfUnreached } from '@dbcluster/metadata/internal'
+import { refusalIfUnreached, settingsOf } from '@dbcluster/metadata'
 import {
   type DatabaseRecord,
   DbClusterError,

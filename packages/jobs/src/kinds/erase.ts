@@ -11,8 +11,7 @@ import {
   runningJobsOfApp,
   type StoreComponents,
 } from '@dbcluster/admin'
-import { settingsOf } from '@dbcluster/metadata'
-import { refusalIfUnreached } from '@dbcluster/metadata/internal'
+import { refusalIfUnreached, settingsOf } from '@dbcluster/metadata'
 import {
   DbClusterError,
   type ErasureReport,

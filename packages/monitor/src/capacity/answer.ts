@@ -13,7 +13,7 @@ export interface CapacityComponents {
   readonly measure: () => Promise<CapacityReport>
   /** All databases of the network. */
   readonly databases: () => readonly DatabaseRecord[]
-  /** @internal How many databases one of those records stands for. */
+  /** How many databases one of those records stands for. */
   readonly countLike: (record: DatabaseRecord) => number
   readonly nowMs: () => number
 }

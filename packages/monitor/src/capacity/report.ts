@@ -40,7 +40,7 @@ export interface CapacityReport {
   readonly places: number
   /** `database.max_awake`. */
   readonly maxAwake: number
-  /** Absent: not measured yet. @internal */
+  /** Absent: not measured yet. */
   readonly wakes?: WakeRate | undefined
   /** In pairs. Those of sleeping replicas are free. */
   readonly ports: { readonly total: number; readonly free: number }
@@ -63,7 +63,7 @@ export interface PlacedDatabase {
   readonly holders: readonly string[]
   /** Its replication factor. */
   readonly wanted: number
-  /** @internal How many databases are placed like this. @default 1 */
+  /** How many databases are placed like this. @default 1 */
   readonly count?: number
 }
 

@@ -104,7 +104,7 @@ export class Health {
     return this.#survey.stuck.get(name)?.length ?? 0
   }
 
-  /** @internal The databases whose health passes a test, and those with a stuck write; undefined if they are many. */
+  /** The databases whose health passes a test, and those with a stuck write; undefined if they are many. */
   candidates(passes: (sample: DatabaseRecord) => boolean): readonly string[] | undefined {
     return this.census.fewWith(passes)?.concat([...this.#survey.stuck.keys()])
   }

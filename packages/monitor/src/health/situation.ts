@@ -29,13 +29,13 @@ export interface Vitals {
   readonly history?: { readonly lagMs: number; readonly gapAgeMs?: number }
   /** How far its clock is ahead of the other nodes; 0 within the tolerance. */
   readonly clockSkewMs: number
-  /** Its advertised name, while that does not resolve. @internal */
+  /** Its advertised name, while that does not resolve. */
   readonly unresolvedName?: string | undefined
   /** The members that it knows to wait with an old disk, and to run twice. */
   readonly doubtedMembers?: Readonly<Record<'old' | 'cloned', readonly string[]>> | undefined
   /** The databases that it has recently found set back behind their backups. */
   readonly setBacks: number
-  /** Absent: the node tests no restores. @internal */
+  /** Absent: the node tests no restores. */
   readonly restoreTests?: RestoreTestsStatus | undefined
   /** It runs release 0.6.0, and one of its JWT issuers has no audience. Later releases refuse such tokens. */
   readonly acceptsAnyAudience?: boolean
@@ -104,11 +104,11 @@ export interface Situation {
   readonly databases: readonly DatabaseState[]
   /** Further databases, which are healthy. They are only counted. */
   readonly healthy: { readonly total: number; readonly awake: number }
-  /** The databases that lack a migration of their template. @internal */
+  /** The databases that lack a migration of their template. */
   readonly behind?: readonly string[]
-  /** The databases with a damaged replica, or with replicas that differ. @internal */
+  /** The databases with a damaged replica, or with replicas that differ. */
   readonly damaged?: readonly DamagedDatabase[]
-  /** The databases whose majority is in one of several zones. @internal */
+  /** The databases whose majority is in one of several zones. */
   readonly inOneZone?: readonly GroupPart[]
   readonly room?: Room | undefined
   readonly names: NodeNames

@@ -1,4 +1,4 @@
-import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
+import { OLDEST_LEVEL } from '@dbcluster/protocol'
 import { type Static, Type } from '@sinclair/typebox'
 import type { GroupPart } from '../census.js'
 import { type Alerts, type CallerState, NOTICES_MAX, type Notice, NoticeSchema } from './alerts.js'

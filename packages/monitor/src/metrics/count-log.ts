@@ -16,7 +16,6 @@ export interface LogCounters {
   replacementEnded(ms: number): void
   replacementFailed(): void
   orphaned(): void
-  /** @internal */
   leaderMoved(reason: string): void
 }
 

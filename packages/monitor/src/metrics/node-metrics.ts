@@ -16,11 +16,8 @@ const RQLITED_KINDS = ['write', 'read', 'poll', 'other'] as const
 export interface NodeMetrics extends LogCounters {
   readonly registry: Registry
   clientRequests(code: string, count: number): void
-  /** @internal */
   rqlitedRequest(kind: (typeof RQLITED_KINDS)[number]): void
-  /** @internal */
   traffic(kind: (typeof MESSAGE_KINDS)[number] | 'forwardedRequest', count: number): void
-  /** @internal */
   watchSync(totals: SyncTotals): CountSync
   watch(gauges: NodeGauges): void
 }

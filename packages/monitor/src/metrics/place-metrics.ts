@@ -6,7 +6,7 @@ export interface PlacesStatus {
   readonly used: number
   /** Replicas that wait for one, or for a turn to start. */
   readonly waiting: number
-  /** How many replicas may start at once, how many have since the node's start, the time of one, and the wait of the next. @internal */
+  /** How many replicas may start at once, how many have since the node's start, the time of one, and the wait of the next. */
   readonly turns?: Readonly<Record<'max' | 'total' | 'meanMs' | 'waitMs', number>>
   /** Replicas that gave theirs up since the start of the node, by reason. */
   readonly evictions: Readonly<Record<string, number>>

@@ -25,7 +25,7 @@ export interface BackupsStatus {
   readonly store?: { readonly ids: readonly string[]; readonly isWrong: boolean }
   /** Since the start of the node. Absent: the store is no bucket. */
   readonly requests?: StoreRequests
-  /** The databases that the node has found set back since its start. @internal */
+  /** The databases that the node has found set back since its start. */
   readonly setBacks?: { readonly count: number; readonly lastAtMs: number }
   /** Absent: the node keeps no history. The counts are since its start. */
   readonly history?: {
@@ -44,16 +44,15 @@ export interface NodeGauges {
   replicas(): ReadonlyMap<string, number>
   /** Undefined while the node starts or stops. */
   places(): PlacesStatus | undefined
-  /** Requests that were refused with `DATABASE_WAKING`. @internal */
+  /** Requests that were refused with `DATABASE_WAKING`. */
   wakesRefused(): number
   /** Databases that this node knows of. */
   databases(): number
   health(): DatabasesHealth
-  /** Databases that lack a migration of their template. @internal */
+  /** Databases that lack a migration of their template. */
   behind(): number
-  /** Databases whose majority is in one of several zones. @internal */
+  /** Databases whose majority is in one of several zones. */
   inOneZone(): number
-  /** @internal */
   readonly scrub: ScrubGauges
   /** Replicas on this node that are stuck in a write. */
   stuckWrites(): number
@@ -63,13 +62,9 @@ export interface NodeGauges {
   sizes(used?: readonly string[]): Promise<ReadonlyMap<string, number>>
   /** The file system of the data directory, in bytes. */
   disk(): Promise<{ readonly free: number; readonly size: number }>
-  /** @internal */
   clockSkewMs(): number
-  /** @internal */
   isNameUnresolved(): boolean
-  /** @internal */
   restoreTests(): RestoreTestsStatus | undefined
-  /** @internal */
   diskCopies(): Readonly<Record<'old' | 'cloned' | 'setBacks', number>>
   /** Whether this node is a member of the network. */
   admitted(): boolean

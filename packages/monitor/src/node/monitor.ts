@@ -1,5 +1,5 @@
 import type { MonitorOperation } from '@dbcluster/protocol'
-import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
+import { OLDEST_LEVEL } from '@dbcluster/protocol'
 import { recentSetBacks } from '../health/disk-conditions.js'
 import { REPORT_PROTOCOL, Reports } from '../reports.js'
 import { watchCapacity } from './capacity.js'

@@ -23,7 +23,7 @@ interface WatchedConfig {
     readonly maxAwake: number
     readonly replicationFactor: number
     readonly hibernationTimeoutMs: number
-    /** @default 0 @internal */
+    /** @default 0 */
     readonly scrubIntervalMs?: number
   }
   readonly backup?:
@@ -38,11 +38,8 @@ interface WatchedConfig {
 }
 
 interface WatchedCoordinator extends Omit<HealthComponents['coordinator'], 'ownReplica'> {
-  /** @internal */
   readonly ask: ScrubCoordinator['ask']
-  /** @internal */
   readonly record: ScrubCoordinator['record']
-  /** @internal */
   readonly doubtedMembers: Vitals['doubtedMembers']
   readonly places: PlacesStatus | undefined
   database(name: string): DatabaseRecord | undefined
@@ -97,14 +94,13 @@ export interface MonitorComponents extends Pick<HealthComponents, 'admissionWait
   readonly sizes: Record<'of' | 'dataOf', (name: string, sleep?: string) => Promise<number>>
   readonly gates: {
     of(name: string): { readonly inFlight: number; readonly lastQueryAt: Date | undefined }
-    /** @internal */
     readonly refusals: number
   }
   /** Undefined without a store for them. */
   readonly backups: { status(): BackupsStatus } | undefined
   /** Undefined on a node that tests no restores. */
   readonly restoreTests: { status(): RestoreTestsStatus } | undefined
-  /** Has the advertised name while that does not resolve. @internal */
+  /** Has the advertised name while that does not resolve. */
   readonly ownName: { readonly unresolved: string | undefined }
   readonly logTap: LogTap
   readonly metrics: Pick<NodeMetrics, 'clientRequests' | 'watch'>

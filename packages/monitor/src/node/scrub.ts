@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import type { DatabaseRecord, OverviewResult, Principal } from '@dbcluster/protocol'
-import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
+import { OLDEST_LEVEL } from '@dbcluster/protocol'
 import type { Census } from '../census.js'
 import { nodeNames, type ScrubVitals } from '../health/situation.js'
 import type { ScrubGauges } from '../metrics/scrub-metrics.js'

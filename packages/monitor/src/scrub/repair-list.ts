@@ -1,5 +1,4 @@
-import { databaseHealth, effectiveReplicas, toldCondition } from '@dbcluster/metadata'
-import { damageOf, toldState } from '@dbcluster/metadata/internal'
+import { damageOf, databaseHealth, effectiveReplicas, toldCondition, toldState } from '@dbcluster/metadata'
 import type { DamageRepair, DatabaseRecord, LogFields } from '@dbcluster/protocol'
 import type { LogTap } from '../metrics/log-tap.js'
 import type { ScrubComponents, Stored } from './components.js'

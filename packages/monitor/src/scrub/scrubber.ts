@@ -1,5 +1,5 @@
 import { backoffMs } from '@dbcluster/base'
-import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
+import { OLDEST_LEVEL } from '@dbcluster/protocol'
 import { type ScrubComponents, type Stored, VERDICTS, type Verdict } from './components.js'
 import { newPass, Pass, type PassState } from './pass.js'
 

@@ -23,7 +23,7 @@ export interface UsageComponents extends DatabaseSource {
   readonly own: HostedActivity
   /** How many replicas of a database are stuck in a write, on all nodes. */
   readonly stuckReplicas: (name: string) => number
-  /** @internal At least the databases whose health passes a test, and those with a stuck write. Undefined if they are many. */
+  /** At least the databases whose health passes a test, and those with a stuck write. Undefined if they are many. */
   readonly candidates: (passes: (sample: DatabaseRecord) => boolean) => readonly string[] | undefined
   /** The record of a database that exists. */
   database(name: string): DatabaseRecord | undefined
@@ -35,7 +35,7 @@ export interface UsageComponents extends DatabaseSource {
   flush(): Promise<void>
   /** The steps of SQLite's plan for a statement, by a peek. @param database the app's own name */
   explain(principal: Principal, database: string, sql: string): Promise<readonly string[]>
-  /** @internal The names of the tables and columns of a database, by a peek. */
+  /** The names of the tables and columns of a database, by a peek. */
   readonly schemaNames: (principal: Principal, database: string) => Promise<readonly string[]>
   /** The time, in milliseconds since 1970. */
   nowMs(): number

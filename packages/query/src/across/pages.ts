@@ -5,6 +5,7 @@ import {
   checkDatabaseName,
   type DatabaseRecord,
   internalName,
+  isStatementFailure,
   LIMITS,
   type Operation,
   type OperationResults,
@@ -12,9 +13,8 @@ import {
   splitInternalName,
   toErrorBody,
 } from '@dbcluster/protocol'
-import { isStatementFailure } from '@dbcluster/protocol/internal'
 import { changeBetween, checkPosition, checkStatements, isOfLife, withoutState } from '@dbcluster/replica'
-import { usesTime } from '@dbcluster/sql/internal'
+import { usesTime } from '@dbcluster/sql'
 import type { AcrossComponents } from './components.js'
 import { findEnded, showsEnd } from './ended.js'
 import type { Outcome } from './outcome.js'

@@ -1,4 +1,5 @@
 import { Deadline } from '@dbcluster/base'
+import type { SleeperShare } from '@dbcluster/protocol'
 import {
   type Consistency,
   type DatabaseRecord,
@@ -8,7 +9,6 @@ import {
   toDbClusterError,
   toErrorBody,
 } from '@dbcluster/protocol'
-import type { SleeperShare } from '@dbcluster/protocol/internal'
 import { majorityGone, type RequestContext } from '@dbcluster/replica'
 import type { AcrossComponents } from './components.js'
 import { inOrder } from './in-order.js'

@@ -1,4 +1,4 @@
-import type { SleepQuestions } from '@dbcluster/protocol/internal'
+import type { SleepQuestions } from '@dbcluster/protocol'
 import { type DatabaseComponents, nodesOfVoters, type Sleeper } from '@dbcluster/replica'
 
 /*

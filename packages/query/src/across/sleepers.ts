@@ -7,10 +7,12 @@ import {
   type DatabaseRecord,
   decodeMessage,
   encodeMessage,
+  SLEEPERS_PROTOCOL,
+  SleeperRequestSchema,
+  type SleeperShare,
   toDbClusterError,
   toErrorBody,
 } from '@dbcluster/protocol'
-import { SLEEPERS_PROTOCOL, SleeperRequestSchema, type SleeperShare } from '@dbcluster/protocol/internal'
 import {
   checkStatements,
   type DatabaseComponents,

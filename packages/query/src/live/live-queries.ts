@@ -22,7 +22,7 @@ import {
   type WatchOperation,
 } from '@dbcluster/protocol'
 import { type LocalDatabases, lineageKeyOf, type RequestContext } from '@dbcluster/replica'
-import { plannerWithin } from '@dbcluster/sql/internal'
+import { plannerWithin } from '@dbcluster/sql'
 import { isAsleepRefusal } from '../routing/peek.js'
 import { deletedMeanwhile } from '../routing/retry-policy.js'
 import { DataVersions } from './data-versions.js'
@@ -151,7 +151,7 @@ export class LiveQueries {
     { record, query }: { readonly record: DatabaseRecord; readonly query: LiveQuery },
   ): Promise<WatchChange | undefined> {
     const { deadline, request, principal } = context
-    const validMs = this.#components.authenticator.validForMs?.(request.credential ?? '') ?? 0
+    const validMs = this.#components.authenticator.validForMs(request.credential ?? '')
     const dueMs = Math.min(waitMs, deadline.leftMs() - MARGIN_MS, Math.max(validMs, MARGIN_MS))
     deadline.check()
     const shared = this.#watchedOf(record, { app: principal.app, database }).share(query)

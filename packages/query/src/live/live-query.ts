@@ -3,11 +3,11 @@ import {
   DbClusterError,
   encodeMessage,
   LIMITS,
+  NARROW_POSITION_LEVEL,
   type Operation,
   type WatchChange,
   type WatchOperation,
 } from '@dbcluster/protocol'
-import { NARROW_POSITION_LEVEL } from '@dbcluster/protocol/internal'
 import type { SqlPlanner } from '@dbcluster/sql'
 import { cursorOf } from './cursor.js'
 

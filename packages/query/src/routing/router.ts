@@ -3,12 +3,13 @@ import { LruMap } from '@dbcluster/base'
 import {
   type DatabaseRecord,
   DbClusterError,
+  hasLifeEnded,
+  isOfLife,
   LIMITS,
   mayChange,
   needsLeader,
   toDbClusterError,
 } from '@dbcluster/protocol'
-import { hasLifeEnded, isOfLife } from '@dbcluster/protocol/internal'
 import {
   type DatabaseComponents,
   forward,

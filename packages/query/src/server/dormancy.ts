@@ -1,5 +1,4 @@
-import { DbClusterError, type OperationName } from '@dbcluster/protocol'
-import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
+import { DbClusterError, OLDEST_LEVEL, type OperationName } from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
 import type { QueryNode } from './components.js'
 

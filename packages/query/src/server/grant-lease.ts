@@ -2,8 +2,8 @@ import { authorize, checkLife } from '@dbcluster/auth'
 import { Deadline, monotonicMs } from '@dbcluster/base'
 import { settingsOf } from '@dbcluster/metadata'
 import type { UsageAccount } from '@dbcluster/monitor/usage'
+import type { NarrowRights } from '@dbcluster/protocol'
 import { internalName, type RateState, recordOfKey } from '@dbcluster/protocol'
-import type { NarrowRights } from '@dbcluster/protocol/internal'
 import { callerOf, LEASE_MS, type LeaseHolder, type QueryLimits, type ReadLease } from '@dbcluster/replica'
 import type { Admission } from './admission.js'
 import type { QueryNode } from './components.js'
@@ -23,7 +23,7 @@ export interface GrantedLease extends Pick<ReadLease, 'file' | 'term' | 'untilMs
   readonly sinceMs: number
   /** The peer id of the node whose file is read. */
   readonly servedBy: string
-  /** Present for a narrow token. The process checks each read against it. @internal */
+  /** Present for a narrow token. The process checks each read against it. */
   readonly narrow?: NarrowRights | undefined
   /** What the credential has left of its rate. */
   readonly rate?: RateState
@@ -95,7 +95,7 @@ export class ProcessLeases {
     const { credential, requests, proven } = request
     const sinceMs = monotonicMs()
     const principal = await authenticator.authenticate(credential)
-    const trustedUntilMs = sinceMs + Math.min(STANDS_MS, authenticator.validForMs?.(credential ?? '') ?? 0)
+    const trustedUntilMs = sinceMs + Math.min(STANDS_MS, authenticator.validForMs(credential ?? ''))
     const database = databaseFor(principal, request.database)
     authorize(principal, 'read', database)
     checkLife(principal, (one) => coordinator.record(one))

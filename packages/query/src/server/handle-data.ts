@@ -25,8 +25,13 @@ import {
   type RequestContext,
   withIntegerArguments,
 } from '@dbcluster/replica'
-import { checkInTransaction, isRead, plannerWithoutForeignKeys, transactionControl } from '@dbcluster/sql'
-import { plannerWithin } from '@dbcluster/sql/internal'
+import {
+  checkInTransaction,
+  isRead,
+  plannerWithin,
+  plannerWithoutForeignKeys,
+  transactionControl,
+} from '@dbcluster/sql'
 import { isPeek } from '../routing/peek.js'
 import type { QueryNode } from './components.js'
 import { meterOf } from './count-usage.js'

@@ -46,14 +46,15 @@ import {
   isDataOperation,
   type JobKind,
   LEVEL,
+  levelFor,
   mayChange,
   nodeOfTransfer,
+  OLDEST_LEVEL,
   OPERATIONS,
   type Operation,
   type OperationName,
   stateOfKeyLife,
 } from '@dbcluster/protocol'
-import { levelFor, OLDEST_LEVEL } from '@dbcluster/protocol/internal'
 import type { RequestContext } from '@dbcluster/replica'
 import { routeSync } from '../sync/route-sync.js'
 import { listBehind, schemaDiff } from './compare-databases.js'

@@ -22,7 +22,7 @@ export interface LeaseService {
    * @throws DbClusterError `DATABASE_UNAVAILABLE`
    */
   beforeVotersChange(name: string, committed: Pick<RaftView, 'term' | 'voters'>): Promise<void>
-  /** The same for a sleeping database, before a copy replaces one of its voters. @internal */
+  /** The same for a sleeping database, before a copy replaces one of its voters. */
   beforeCopy(database: { readonly name: string; readonly voters: readonly RaftPeer[] }): Promise<true>
   /** Renews the standing leases of a serving process. The process must get earlier revocations before this result. */
   renew(report: LeaseReport): LeaseRenewal

@@ -16,8 +16,7 @@ import {
   readLongWay,
   withIntegerArguments,
 } from '@dbcluster/replica'
-import { plannerWithoutForeignKeys, type SqlPlanner } from '@dbcluster/sql'
-import { LONG_SQL_CHARS, plannerWithin } from '@dbcluster/sql/internal'
+import { LONG_SQL_CHARS, plannerWithin, plannerWithoutForeignKeys, type SqlPlanner } from '@dbcluster/sql'
 import { isPeek } from '../routing/peek.js'
 import type { QueryComponents } from './components.js'
 import { Meter } from './count-usage.js'

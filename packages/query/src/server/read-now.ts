@@ -1,10 +1,7 @@
-import type { JsonRows, Operation, ResultMeta, Statement } from '@dbcluster/protocol'
-import type { ValueFormat } from '@dbcluster/protocol/internal'
-import type { FileReader, ReadStatement } from '@dbcluster/reader'
-import type { MoveReason } from '@dbcluster/reader/internal'
+import type { JsonRows, Operation, ResultMeta, Statement, ValueFormat } from '@dbcluster/protocol'
+import type { FileReader, MoveReason, ReadStatement } from '@dbcluster/reader'
 import { boundRead, withIntegerArguments } from '@dbcluster/replica'
-import { readsCatalog, type StatementPlan } from '@dbcluster/sql'
-import { LONG_SQL_CHARS, plannerWithin, schemaCheckOf } from '@dbcluster/sql/internal'
+import { LONG_SQL_CHARS, plannerWithin, readsCatalog, type StatementPlan, schemaCheckOf } from '@dbcluster/sql'
 import type { GrantedLease } from './grant-lease.js'
 import type { LeasedReadComponents } from './leased-read.js'
 

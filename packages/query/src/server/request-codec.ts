@@ -5,14 +5,11 @@ import {
   createChecker,
   DbClusterError,
   decodeMessage,
+  decodeWithBody,
   encodeMessage,
+  encodeWithBody,
   type ForwardRequest,
   ForwardRequestSchema,
-  type WriteResult,
-} from '@dbcluster/protocol'
-import {
-  decodeWithBody,
-  encodeWithBody,
   isJsonMessage,
   isRawResult,
   RAW_MAX_CHARS,
@@ -21,7 +18,8 @@ import {
   RawForwardHeadSchema,
   type RawHead,
   type RawResult,
-} from '@dbcluster/protocol/internal'
+  type WriteResult,
+} from '@dbcluster/protocol'
 import { encodeSmall } from '@dbcluster/replica'
 
 /** A character takes up to three bytes, and the head has a credential or a list of databases. */

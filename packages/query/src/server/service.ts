@@ -62,13 +62,9 @@ type Served = { -readonly [K in keyof Call]: Call[K] }
 export class QueryService {
   readonly leases: LeaseService
   readonly live: LiveQueries
-  /** @internal */
   readonly pageLogs: PageLogs
-  /** @internal */
   readonly pageLogHandOver: PageLogHandOver
-  /** @internal */
   readonly hashes: ContentHashes
-  /** @internal */
   readonly sleepers: QueryNode['sleepers']
   readonly #node: QueryNode
   readonly #processes: ProcessLeases
@@ -132,7 +128,7 @@ export class QueryService {
     return queryPlan(this.#node, principal, { database, sql })
   }
 
-  /** @internal The names in a database's schema, as {@link schemaNames} gets them. */
+  /** The names in a database's schema, as {@link schemaNames} gets them. */
   schemaNames(principal: Principal, database: string): Promise<readonly string[]> {
     return schemaNames(this.#node, principal, database)
   }
@@ -142,10 +138,10 @@ export class QueryService {
     return copyWhole(this.#node, name, options)
   }
 
-  /** See {@link confirmPosition}. @internal */
+  /** See {@link confirmPosition}. */
   readonly confirmPosition = (name: string) => confirmPosition(this.#node, name)
 
-  /** See {@link dataVersionHere}. @internal */
+  /** See {@link dataVersionHere}. */
   readonly dataVersionHere = (name: string) => dataVersionHere(this.#node, name)
 
   /** Entries of a database's log as its history stores them. */

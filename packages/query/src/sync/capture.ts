@@ -1,9 +1,8 @@
 import { hash } from 'node:crypto'
+import type { Captured, CaptureJob } from '@dbcluster/reader'
 import { createEvaluator, type PrivateView, type ViewJob, type ViewResult, type ViewStep } from '@dbcluster/reader'
-import type { Captured, CaptureJob } from '@dbcluster/reader/internal'
 import { OWN_LIMITS } from '@dbcluster/replica'
-import { OWNERS_APPLICATION_ID, quoteIdentifier } from '@dbcluster/sql'
-import { clientDefinition } from '@dbcluster/sql/internal'
+import { clientDefinition, OWNERS_APPLICATION_ID, quoteIdentifier } from '@dbcluster/sql'
 import { unloadable } from './errors.js'
 
 /** A capture outlasts the request that began it, so the retry of a large first sync finds it done. */

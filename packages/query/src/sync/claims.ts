@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
+import type { SyncMark } from '@dbcluster/protocol'
 import { type DatabaseRecord, toDbClusterError } from '@dbcluster/protocol'
-import type { SyncMark } from '@dbcluster/protocol/internal'
 import { lineageKeyOf } from '@dbcluster/replica'
 import type { SyncComponents } from './components.js'
 import { noMajority, noStore, notSource } from './errors.js'

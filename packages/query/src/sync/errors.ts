@@ -1,7 +1,7 @@
 import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
 import { ViewFailure } from '@dbcluster/reader'
 import { fileInUse } from '@dbcluster/replica'
-import type { Unloadable } from '@dbcluster/sql/internal'
+import type { Unloadable } from '@dbcluster/sql'
 
 /** Errors of the system that pass, and leave the files of a log as they are. */
 const SHORTAGES: ReadonlySet<string> = new Set(['EMFILE', 'ENFILE', 'ENOMEM'])

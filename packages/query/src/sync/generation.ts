@@ -1,5 +1,5 @@
 import { writeFrame } from '@dbcluster/base'
-import { SYNC_FRAME_BYTES, SYNC_PAGE_BYTES, SYNC_PART_PAGES } from '@dbcluster/protocol/internal'
+import { SYNC_FRAME_BYTES, SYNC_PAGE_BYTES, SYNC_PART_PAGES } from '@dbcluster/protocol'
 import { type Place, readPages } from './page-files.js'
 
 /** One frame of libSQL's protocol. */

@@ -1,6 +1,12 @@
 import { type FileSeries, fetchFiles, readPiece, totalBytes } from '@dbcluster/base'
-import { createChecker, decodeMessage, encodeMessage } from '@dbcluster/protocol'
-import { PAGE_LOG_PROTOCOL, type PageLogOffer, PageLogRequestSchema } from '@dbcluster/protocol/internal'
+import {
+  createChecker,
+  decodeMessage,
+  encodeMessage,
+  PAGE_LOG_PROTOCOL,
+  type PageLogOffer,
+  PageLogRequestSchema,
+} from '@dbcluster/protocol'
 import { checkFreeSpace, holdersOf } from '@dbcluster/replica'
 import PQueue from 'p-queue'
 import { advance } from './claims.js'

@@ -1,5 +1,5 @@
 import { type FileHandle, open } from 'node:fs/promises'
-import { SYNC_PAGE_BYTES as PAGE_BYTES } from '@dbcluster/protocol/internal'
+import { SYNC_PAGE_BYTES as PAGE_BYTES } from '@dbcluster/protocol'
 
 /** Where a page is stored. Slots count from 0. */
 export interface Place {

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto'
 import { readdir, readFile, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { syncPath } from '@dbcluster/base'
-import type { PageLogOffer } from '@dbcluster/protocol/internal'
+import type { PageLogOffer } from '@dbcluster/protocol'
 import type { SavedGeneration } from './generation.js'
 
 const STATE = 'state'

@@ -1,5 +1,4 @@
-import { type DatabaseRecord, splitInternalName } from '@dbcluster/protocol'
-import { SYNC_FRAME_BYTES, SYNC_PAGE_BYTES } from '@dbcluster/protocol/internal'
+import { type DatabaseRecord, SYNC_FRAME_BYTES, SYNC_PAGE_BYTES, splitInternalName } from '@dbcluster/protocol'
 import { fileInUse, lineageKeyOf, mayCopy, type RequestContext, sizeOf } from '@dbcluster/replica'
 import { type Capture, capture } from './capture.js'
 import { advance, confirm } from './claims.js'

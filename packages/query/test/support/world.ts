@@ -11,12 +11,12 @@ import {
   DbClusterError,
   decodeMessage,
   encodeMessage,
+  isJsonMessage,
   type KeyRecord,
   LEVEL,
   type Operation,
   type Principal,
 } from '@dbcluster/protocol'
-import { isJsonMessage } from '@dbcluster/protocol/internal'
 import { FileReader, type PrivateView, ViewFailure } from '@dbcluster/reader'
 import { readerProgram } from '@dbcluster/reader/test-program'
 import { type DatabaseComponents, QueryGates } from '@dbcluster/replica'

@@ -1,4 +1,4 @@
-import { mayHaveTwoTexts, printedAsText, REAL_FUNCTIONS } from '@dbcluster/sql/internal'
+import { mayHaveTwoTexts, printedAsText, REAL_FUNCTIONS } from '@dbcluster/sql'
 import type { DatabaseSyncInstance } from '@photostructure/sqlite'
 import type { Pointer } from '../wasm/c-api.js'
 import { loadModule, SqliteInstance } from '../wasm/instance.js'

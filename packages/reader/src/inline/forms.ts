@@ -1,5 +1,5 @@
 import { LruMap } from '@dbcluster/base'
-import { Catalog, type RealArguments, withRealTexts } from '@dbcluster/sql/internal'
+import { Catalog, type RealArguments, withRealTexts } from '@dbcluster/sql'
 import { REAL_TEXTS } from '../functions/real-texts.js'
 import type { ReadStatement } from '../types.js'
 import { variantOf } from '../values.js'

@@ -1,6 +1,5 @@
 import { isUtf8Database } from '@dbcluster/base'
-import type { JsonRows } from '@dbcluster/protocol'
-import type { ValueFormat } from '@dbcluster/protocol/internal'
+import type { JsonRows, ValueFormat } from '@dbcluster/protocol'
 import type { Times } from '../times.js'
 import type { ReadStatement, ReadsJob } from '../types.js'
 import { variantOf } from '../values.js'

@@ -1,5 +1,5 @@
+import type { ValueFormat } from '@dbcluster/protocol'
 import { isWhole, type JsonRows, writeJson } from '@dbcluster/protocol'
-import type { ValueFormat } from '@dbcluster/protocol/internal'
 import { fieldsOf } from '../query-as-json.js'
 import type { ReadStatement, ResultLimits } from '../types.js'
 import { BLOB, DONE, INTEGER, REAL, ROW, TEXT } from '../wasm/c-api.js'

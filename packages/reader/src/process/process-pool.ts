@@ -13,9 +13,9 @@ export interface ReaderPoolInit {
    * @default reads have no shares
    */
   readonly processesPerTenant?: number
-  /** How long a read may run in the calling process, in milliseconds. With 0, reader processes run all. @default 2 @internal */
+  /** How long a read may run in the calling process, in milliseconds. With 0, reader processes run all. @default 2 */
   readonly budgetMs?: number | undefined
-  /** The version of SQLite in rqlited. From 3.53 on, it turns a REAL into the same text as a read. @default an older one @internal */
+  /** The version of SQLite in rqlited. From 3.53 on, it turns a REAL into the same text as a read. @default an older one */
   readonly writerVersion?: string | undefined
 }
 

@@ -27,7 +27,7 @@ export interface PrivateViewInit extends ViewSource {
   readonly history?: () => readonly ViewStep[]
   /**
    * Lets cheap jobs run in the calling process. All of them are one transaction there, also if the history does not begin one.
-   * @default false @internal
+   * @default false
    */
   readonly beginsHere?: boolean
 }

@@ -39,7 +39,7 @@ export interface ViewJob {
   /** For the rows of all steps together. */
   readonly limits: ResultLimits
   readonly timeLimitMs: number
-  /** Follows the steps, unless one has failed. @internal */
+  /** Follows the steps, unless one has failed. */
   readonly capture?: CaptureJob
 }
 
@@ -63,6 +63,5 @@ export interface ViewResult {
   readonly isInTransaction: boolean
   /** The view lacks something that a step needs, such as FTS4. The job shows what the rest costs, but its outcomes may be wrong. */
   readonly isEstimate: boolean
-  /** @internal */
   readonly captured?: Captured
 }

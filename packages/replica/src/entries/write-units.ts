@@ -6,8 +6,7 @@ import {
   type RqliteResult,
   type RqliteStatement,
 } from '@dbcluster/rqlite'
-import { firstCallOf, isRead, setClock } from '@dbcluster/sql'
-import { EMPTY_POOL } from '@dbcluster/sql/internal'
+import { EMPTY_POOL, firstCallOf, isRead, setClock } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import { noteOwnTime } from '../own-time.js'
 import { countsAfter, type StatementOutcome } from '../results.js'

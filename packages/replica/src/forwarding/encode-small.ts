@@ -1,6 +1,5 @@
 import { fitsJson } from '@dbcluster/base'
-import { encodeMessage } from '@dbcluster/protocol'
-import { RAW_MAX_CHARS } from '@dbcluster/protocol/internal'
+import { encodeMessage, RAW_MAX_CHARS } from '@dbcluster/protocol'
 
 /**
  * Encodes a message for another node. A small one becomes one line of JSON, if that keeps all its values. V8 does that in a

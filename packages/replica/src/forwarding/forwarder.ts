@@ -1,18 +1,21 @@
-import { damageOf } from '@dbcluster/metadata/internal'
+import { damageOf } from '@dbcluster/metadata'
 import {
   type ClientRequest,
   type ClientResponse,
   type DatabaseRecord,
   DbClusterError,
   decodeMessage,
+  decodeRawResponse,
+  encodeWithBody,
   FORWARD_PROTOCOL,
   fromErrorBody,
+  isJsonMessage,
   mayChange,
   type Operation,
+  type RawRequest,
   type ResultMeta,
   toDbClusterError,
 } from '@dbcluster/protocol'
-import { decodeRawResponse, encodeWithBody, isJsonMessage, type RawRequest } from '@dbcluster/protocol/internal'
 import type { Leadership } from '@dbcluster/rqlite'
 import type { QueryNetwork } from '../components.js'
 import { damageError } from '../damage-error.js'

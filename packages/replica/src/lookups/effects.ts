@@ -1,5 +1,5 @@
 import type { KnownSchema } from '@dbcluster/sql'
-import { factsOf } from '@dbcluster/sql/internal'
+import { factsOf } from '@dbcluster/sql'
 
 /** What the triggers and foreign keys of a schema add to its writes. Table names are in lower case. */
 export interface Effects {

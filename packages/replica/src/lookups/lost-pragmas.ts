@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto'
-import { KEYS_TABLE, type KnownSchema, quoteIdentifier } from '@dbcluster/sql'
-import { PRAGMA_MARK_PREFIX } from '@dbcluster/sql/internal'
+import { KEYS_TABLE, type KnownSchema, PRAGMA_MARK_PREFIX, quoteIdentifier } from '@dbcluster/sql'
 import { CREATE_KEYS } from '../entries/key-table.js'
 import type { Execution } from '../execution.js'
 

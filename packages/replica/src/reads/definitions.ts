@@ -1,7 +1,6 @@
 import { mapInSlices } from '@dbcluster/base'
 import { isDbClusterError, type RowsResult, valuesOf } from '@dbcluster/protocol'
-import { type KnownSchema, knownSchemaOf } from '@dbcluster/sql'
-import { factsOf } from '@dbcluster/sql/internal'
+import { factsOf, type KnownSchema, knownSchemaOf } from '@dbcluster/sql'
 import { forOwnReads, type ReadSource, readOne } from './read.js'
 
 type Rows = RowsResult['rows']

@@ -1,7 +1,6 @@
 import { DbClusterError, type SqlArgs, type SqlArgument, type SqlValue, type Statement } from '@dbcluster/protocol'
 import type { ReadStatement } from '@dbcluster/reader'
-import { firstCallOf, type StatementPlan, typedArguments } from '@dbcluster/sql'
-import { realArgumentsOf } from '@dbcluster/sql/internal'
+import { firstCallOf, realArgumentsOf, type StatementPlan, typedArguments } from '@dbcluster/sql'
 
 /**
  * Binds the arguments of a read. Refuses functions such as changes(): they would return 0, because reads and writes use different connections.

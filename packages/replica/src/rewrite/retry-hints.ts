@@ -1,6 +1,13 @@
 import type { DbClusterError } from '@dbcluster/protocol'
-import { otherDefinitionsIn, otherTriggersIn, RANDOM_ROWS_MAX_BYTES, type SchemaRow, shortageIn } from '@dbcluster/sql'
-import { POOL_NUMBERING, type PoolNeed } from '@dbcluster/sql/internal'
+import {
+  otherDefinitionsIn,
+  otherTriggersIn,
+  POOL_NUMBERING,
+  type PoolNeed,
+  RANDOM_ROWS_MAX_BYTES,
+  type SchemaRow,
+  shortageIn,
+} from '@dbcluster/sql'
 
 /** How many random bytes a statement gets in its first attempt. The number is small, because most statements change few rows. */
 const FIRST_BYTES = 1024

@@ -1,5 +1,4 @@
-import { type ConnectionPast, type KnownSchema, NO_PAST } from '@dbcluster/sql'
-import { checkLosses, type Loss } from '@dbcluster/sql/internal'
+import { type ConnectionPast, checkLosses, type KnownSchema, type Loss, NO_PAST } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 
 /** What the rewriter must remember about a transaction's earlier statements to rewrite the later ones. */

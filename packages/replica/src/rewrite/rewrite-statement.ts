@@ -1,6 +1,6 @@
 import { DbClusterError, fromErrorBody, splitInternalName } from '@dbcluster/protocol'
 import type { BoundPlan, Dialect } from '@dbcluster/sql'
-import { isLongRewrite, type RewriteContext, rememberClause, rewriteForRqlited } from '@dbcluster/sql/internal'
+import { isLongRewrite, type RewriteContext, rememberClause, rewriteForRqlited } from '@dbcluster/sql'
 import type { Execution } from '../execution.js'
 import { isReadFailure } from '../reads/read.js'
 

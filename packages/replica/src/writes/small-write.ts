@@ -1,5 +1,4 @@
-import { isRead, returnsOwnRows } from '@dbcluster/sql'
-import { showsEarlierRowid } from '@dbcluster/sql/internal'
+import { isRead, returnsOwnRows, showsEarlierRowid } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import { GUARD } from '../entries/exact-rows.js'
 import { readsLastCounts } from '../entries/write-units.js'

@@ -1,7 +1,6 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import type { RqliteResult, RqliteStatement } from '@dbcluster/rqlite'
-import { CLOCK_QUERY, isRead, setClock, withLiterals } from '@dbcluster/sql'
-import { EMPTY_POOL } from '@dbcluster/sql/internal'
+import { CLOCK_QUERY, EMPTY_POOL, isRead, setClock, withLiterals } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import { CLEAR_NOTES, countNoter, FORGET_ID, NOTES, TEMPORARY } from '../entries/counts.js'
 import { DIFFERS_MARKER, newVersion, raiseVersion } from '../entries/data-version.js'

@@ -39,7 +39,7 @@ export interface ReplicaSpec {
   readonly httpPort: number
   /** Host under which the other replicas reach the Raft port. */
   readonly raftHost: string
-  /** The local address on which the Raft port is bound. @default raftHost @internal */
+  /** The local address on which the Raft port is bound. @default raftHost */
   readonly raftListenHost?: string | undefined
   readonly raftPort: number
   readonly start: ReplicaStart

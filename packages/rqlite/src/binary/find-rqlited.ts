@@ -15,7 +15,7 @@ export interface FindRqlitedInit {
   readonly pathEnv?: string | undefined
   /** Refuse the embedded binary, an unaffiliated publisher's build of an old version. @default false */
   readonly production?: boolean | undefined
-  /** Where Raft listens, if other machines can reach that. rqlite before 8.43.3 lets anyone in there, so it is refused. @internal */
+  /** Where Raft listens, if other machines can reach that. rqlite before 8.43.3 lets anyone in there, so it is refused. */
   readonly openRaftHost?: string | undefined
   /** Take the embedded binary, or another one before 8.43.3, all the same. @default false */
   readonly allowEmbedded?: boolean | undefined
@@ -24,7 +24,7 @@ export interface FindRqlitedInit {
 export interface FoundRqlited {
   readonly path: string
   readonly source: RqlitedSource
-  /** Its Raft ports would listen there, so it must check who connects. @internal */
+  /** Its Raft ports would listen there, so it must check who connects. */
   readonly openRaftHost?: string
 }
 

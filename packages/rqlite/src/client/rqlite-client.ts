@@ -47,7 +47,7 @@ export interface RqliteClientInit {
   readonly onFault?: (error: DbClusterError) => void
   /** Called when a write fails because an import has sealed the database. A seal is pending, or final. @default nobody */
   readonly onSealed?: (isPending: boolean) => void
-  /** Called for each HTTP request. @internal */
+  /** Called for each HTTP request. */
   readonly onRequest?: ((purpose: Purpose) => void) | undefined
 }
 

@@ -22,7 +22,7 @@ export interface ElectionsInit {
   readonly periodMs: number
   /** Whether replicas get long Raft timeouts, and idle leaders are paused. */
   readonly quiet: boolean
-  /** @internal How long another node must get most of a leader's requests before the leader moves there. @default 0, which means never */
+  /** How long another node must get most of a leader's requests before the leader moves there. @default 0, which means never */
   readonly followLoadAfterMs?: number | undefined
 }
 
@@ -40,9 +40,9 @@ export interface ElectionsComponents {
   isDraining(peerId: string): boolean
   /** Whether a database has operations in progress here, such as an open transaction. */
   hasOperations(name: string): boolean
-  /** @internal Whether a job of this node works on a database. Its leader then stays. @default always false */
+  /** Whether a job of this node works on a database. Its leader then stays. @default always false */
   hasJob?(name: string): boolean
-  /** @internal Whether the replica here only waits for the others to stop. @default always false */
+  /** Whether the replica here only waits for the others to stop. @default always false */
   fallsAsleep?(name: string): boolean
   /** Holds new operations on a database during the work. Rejects if some stay in progress. */
   whenQuiet(name: string, work: () => Promise<void>): Promise<void>

@@ -14,10 +14,10 @@ export interface Leadership {
   readonly lostLeader: string | undefined
   /** Calls back once if this node falls silent and another one leads. @returns a function that cancels the call */
   onReplaced(peerId: string, call: () => void): () => void
-  /** @internal The last status, if a poll would hardly name another leader: it has just arrived, or an election is still to come. */
+  /** The last status, if a poll would hardly name another leader: it has just arrived, or an election is still to come. */
   readonly knownView?: RaftView | undefined
-  /** @internal Whether the replica does not lead, or may have lost that role since its last poll, for example by its removal. */
+  /** Whether the replica does not lead, or may have lost that role since its last poll, for example by its removal. */
   readonly mayBeDeposed?: boolean
-  /** @internal Counts requests that the leader has served. @param enteredAt the node that the client has reached, if not this one */
+  /** Counts requests that the leader has served. @param enteredAt the node that the client has reached, if not this one */
   countRequest(enteredAt?: string, count?: number): void
 }

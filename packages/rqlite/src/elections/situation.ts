@@ -25,7 +25,7 @@ export type Contact = 'heard' | 'silent' | 'gone'
 export interface Other {
   readonly peerId: string
   readonly contact: Contact
-  /** When that node last reported a candidate for any database. @internal */
+  /** When that node last reported a candidate for any database. */
   readonly stoodAtMs: number
   readonly report: RaftReport
 }

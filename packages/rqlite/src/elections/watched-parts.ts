@@ -11,11 +11,11 @@ export interface WatchedInit {
   readonly key: string
   /** Raft ids of the replicas that it starts with. Their nodes get reports until it is ready. */
   readonly startsWith: readonly string[]
-  /** It starts after a sleep, and needs no other replica until it answers. @internal */
+  /** It starts after a sleep, and needs no other replica until it answers. */
   readonly wakes?: boolean
   readonly client: RqliteClient
   readonly port: RaftPort
-  /** Derives the status from the files and from an earlier poll with the same key, or else polls. @internal */
+  /** Derives the status from the files and from an earlier poll with the same key, or else polls. */
   readonly derive?: ((key: string, poll: () => Promise<RaftView>) => Promise<RaftView>) | undefined
   state(): Pick<ReplicaProcessState, 'phase' | 'answered' | 'launches' | 'pid'>
   signal(name: 'SIGSTOP' | 'SIGCONT'): void
@@ -29,7 +29,7 @@ export interface WatchedComponents {
   nowMs(): number
   nodeOf(raftId: string): string
   hasOperations(name: string): boolean
-  /** Runs routine work when few other replicas do theirs. @internal */
+  /** Runs routine work when few other replicas do theirs. */
   readonly routine: <T>(work: () => Promise<T>) => Promise<T>
   /** The node calls `decide` soon. */
   onChanged(replica: { readonly init: WatchedInit }): void

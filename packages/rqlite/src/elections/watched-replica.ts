@@ -18,9 +18,7 @@ const JUST_POLLED_MS = 100
 export class WatchedReplica implements Leadership {
   readonly init: WatchedInit
   readonly guard: RequestGuard
-  /** @internal */
   readonly load: LoadHistory
-  /** @internal */
   readonly routine: WatchedComponents['routine']
   /** The client for everybody else. It resumes a paused process. */
   readonly client: RqliteClient
@@ -66,7 +64,6 @@ export class WatchedReplica implements Leadership {
     return this.view?.term ?? 0
   }
 
-  /** @internal */
   get periodMs(): number {
     return this.#node.times.periodMs
   }
@@ -86,7 +83,6 @@ export class WatchedReplica implements Leadership {
     return this.rests && this.view !== undefined ? { ...this.view, rests: true } : undefined
   }
 
-  /** @internal */
   get knownView(): RaftView | undefined {
     const { view, report } = this
     if (view?.isLeader && this.mayBeDeposed) return undefined
@@ -96,12 +92,11 @@ export class WatchedReplica implements Leadership {
     return view && (isElecting ? ageMs < this.#node.times.silenceMs : isNew) ? this.#withoutLostLeader(view) : undefined
   }
 
-  /** @internal */
   get mayBeDeposed(): boolean {
     return this.view?.isLeader === false || this.#polledAtMs < this.#doubtedAtMs
   }
 
-  /** Resolves when the replica no longer rests. @internal */
+  /** Resolves when the replica no longer rests. */
   untilActive(): Promise<void> {
     return new Promise((resolve) => (this.rests ? this.#restWaiters.push(resolve) : resolve()))
   }
@@ -125,7 +120,6 @@ export class WatchedReplica implements Leadership {
     return () => void this.#forwards.delete(forward)
   }
 
-  /** @internal */
   countRequest(enteredAt = this.#node.peerId, count = 1): void {
     // A node without a replica has to forward its requests wherever the leader is.
     if (this.voters.includes(enteredAt)) this.load.count(enteredAt, count)
@@ -163,7 +157,7 @@ export class WatchedReplica implements Leadership {
     return this.#isDoubted && this.role instanceof Leading ? (action ?? 'poll') : action
   }
 
-  /** Checks a condition after each decision, for one caller at a time. @returns false if it has not held within the limit @internal */
+  /** Checks a condition after each decision, for one caller at a time. @returns false if it has not held within the limit */
   until(holds: () => boolean, limitMs: number): Promise<boolean> {
     return new Promise((resolve) => {
       const timer = setTimeout(resolve, limitMs, false).unref()

@@ -61,7 +61,7 @@ export interface ReplicaLogs {
    * @throws Error when the log is damaged; the reason of the signal
    */
   read(name: string, range: LogRange): Promise<ReplicaLogRead | undefined>
-  /** While this stays the same, a read of an awake replica finds nothing new. Undefined unless the replica is idle. @internal */
+  /** While this stays the same, a read of an awake replica finds nothing new. Undefined unless the replica is idle. */
   idleStamp(name: string): string | undefined
   /**
    * Keeps the entries after an index in the log: through snapshots, the cut for a newcomer, and sleep. The log keeps at most 1 GiB for

@@ -1,5 +1,4 @@
-import type { Decree, Logger, ReplicaAssignment, SettingValues, StopRecord } from '@dbcluster/protocol'
-import type { FileRequest } from '@dbcluster/protocol/internal'
+import type { Decree, FileRequest, Logger, ReplicaAssignment, SettingValues, StopRecord } from '@dbcluster/protocol'
 import type { ReplicaStart } from '../arguments/replica-spec.js'
 import type { ReplicaTiming, TimingProfile } from '../arguments/timing.js'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
@@ -27,9 +26,9 @@ export interface ReplicaHostInit {
   readonly dataDir: string
   readonly binary: RqliteBinary
   readonly timing: TimingProfile | ReplicaTiming
-  /** The local address on which Raft listens. @default the host of each assignment @internal */
+  /** The local address on which Raft listens. @default the host of each assignment */
   readonly raftListenHost?: string
-  /** The time that a directory gets when it is set aside. @default that of this machine @internal */
+  /** The time that a directory gets when it is set aside. @default that of this machine */
   readonly dateMs?: () => Promise<number>
   /**
    * With less free room than this under `dataDir`, replicas are stopped, and start again once there is twice as much.
@@ -61,12 +60,12 @@ export interface ReplicaHostComponents {
   readonly beforeVotersChange: (name: string, committed: RaftView) => Promise<void>
   /** Starts the elections of the replicas, and pauses idle leaders. @default Raft's timers start elections */
   readonly elections?: Elections
-  /** Reads numbers from the SQLite file of a running replica; no rows if the table is missing. Without it, the host polls. @internal */
+  /** Reads numbers from the SQLite file of a running replica; no rows if the table is missing. Without it, the host polls. */
   readonly readRows?: (
     file: { readonly path: string; readonly run: string },
     sql: string,
   ) => readonly (readonly number[])[]
-  /** Called for each HTTP request to the rqlited of a replica. @internal */
+  /** Called for each HTTP request to the rqlited of a replica. */
   readonly onRequest?: RqliteClientInit['onRequest']
   readonly logger: Logger
   readonly ports: ReplicaPorts
@@ -90,16 +89,16 @@ export interface HostedReplicaRequest {
    * recovery that its directory records. @default 0
    */
   readonly recovery?: number
-  /** The outcome of a copy that the directory may not have yet. @internal */
+  /** The outcome of a copy that the directory may not have yet. */
   readonly copied?: CopiedVoters
   /**
    * Its position among the replicas of its database that all start now, from 0. The first stands for election as soon as a
    * majority is up.
    */
   readonly rank?: number
-  /** It is the last copy, so it starts unless its rows are known to be wrong. @internal */
+  /** It is the last copy, so it starts unless its rows are known to be wrong. */
   readonly despiteDamage?: boolean
-  /** The claims of the proof that it contradicts are those of a damaged leader. @internal */
+  /** The claims of the proof that it contradicts are those of a damaged leader. */
   readonly overrules?: boolean
 }
 
@@ -133,9 +132,9 @@ export interface RemovalReason {
   readonly ended?: number | undefined
   /** The settings of the generation that has ended. They are kept with its files. */
   readonly settings?: SettingValues | undefined
-  /** This node has missed those settings, so the copies of other nodes come first. @internal */
+  /** This node has missed those settings, so the copies of other nodes come first. */
   readonly lostSettings?: boolean
-  /** Its voters after a copy, which its stop record on disk lacks. @internal */
+  /** Its voters after a copy, which its stop record on disk lacks. */
   readonly voters?: CopiedVoters['voters']
   /** A majority of its cluster holds all that it held: what is kept of it goes first when the disk is full. */
   readonly replaced?: boolean | undefined
@@ -173,11 +172,9 @@ export interface PlannedStop {
 /** A host that also gives access to the Raft logs of its replicas. */
 export interface ReplicaHostWithLogs extends ReplicaHost {
   readonly logs: ReplicaLogs
-  /** @internal */
   readonly newReplicas: NewReplicas
-  /** @internal */
   readonly integrity: ReplicaIntegrity
-  /** Resolves when the status of a replica may have changed: at once, unless it rests. @internal */
+  /** Resolves when the status of a replica may have changed: at once, unless it rests. */
   untilActive(name: string): Promise<void>
 }
 

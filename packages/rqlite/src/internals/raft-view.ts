@@ -34,7 +34,7 @@ export interface RaftView {
   readonly isCandidate?: boolean
   /** The database is idle, and the host has answered from its last status. */
   readonly rests?: boolean
-  /** Present if the host has derived this status from the files. The log has no change of voters from this index on. @internal */
+  /** Present if the host has derived this status from the files. The log has no change of voters from this index on. */
   readonly sameVotersSince?: number
   /** Raft's heartbeat timeout. */
   readonly heartbeatMs?: number | undefined

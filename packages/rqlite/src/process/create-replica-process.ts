@@ -31,7 +31,7 @@ export interface ReplicaProcessInit extends Pick<RqliteClientInit, 'onFault' | '
   readonly logMaxBytes?: number
   /** Gives the client that everybody uses, also the check of readiness. @default the plain one */
   readonly wrapClient?: (client: RqliteClient) => RqliteClient
-  /** Set if the replica had its stop record until now. It holds for the first process only. @internal */
+  /** Set if the replica had its stop record until now. It holds for the first process only. */
   readonly wake?: Pick<ReadyInit, 'shortcut'> | undefined
 }
 

@@ -1,4 +1,4 @@
-import { memberPublicKey } from '@dbcluster/network/internal'
+import { memberPublicKey } from '@dbcluster/network'
 import { deriveKey } from './derive-key.js'
 
 /** The secret with which the holders of a cluster key prove their membership. */

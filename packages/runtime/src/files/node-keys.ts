@@ -19,11 +19,10 @@ export interface NodeKeys {
 export interface NodeKeysInit extends Omit<KeysInit, 'firstStart'> {
   /** Holds the node's identity. */
   readonly dataDir: string
-  /** The keys follow from it, and no key file is written. @internal */
+  /** The keys follow from it, and no key file is written. */
   readonly secret?: string | undefined
-  /** @internal */
   readonly secretFile?: string | undefined
-  /** A node with founders never makes keys. @internal */
+  /** A node with founders never makes keys. */
   readonly hasFounders?: boolean
 }
 

@@ -43,7 +43,7 @@ export interface KnownTable {
   readonly keyHasCollation?: boolean
   /** The declared type of each column, by its name in lower case; empty if it has none. */
   readonly types?: ReadonlyMap<string, string>
-  /** The tokens that one use of each virtual generated column adds to a statement. @default it has no such column @internal */
+  /** The tokens that one use of each virtual generated column adds to a statement. @default it has no such column */
   readonly generatedSizes?: ReadonlyMap<string, number> | undefined
   /** Its foreign keys that change its rows when those that they refer to are deleted. */
   readonly references: readonly Reference[]

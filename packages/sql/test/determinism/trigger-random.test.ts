@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals'
-import { originalDefinition, planStatement } from '../../src/index.js'
-import { poolNeedOf } from '../../src/internal.js'
+import { originalDefinition, planStatement, poolNeedOf } from '../../src/index.js'
 import { dropAll, runRewritten, schemaOf } from '../support/replica.js'
 import { type Judge, openJudge } from '../support/sqlite.js'
 import { withCode } from '../support/with-code.js'

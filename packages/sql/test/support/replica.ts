@@ -3,16 +3,20 @@ import type { SqlArgs } from '@dbcluster/protocol'
 import { deterministicStatement } from '../../src/determinism/make-deterministic.js'
 import {
   bind,
+  CREATE_POOL,
   type DeterminismContext,
+  fillPool,
   type KnownSchema,
   knownSchemaOf,
+  POOL_NUMBERING,
   planStatement,
+  poolNeedOf,
   redefine,
   setClock,
   shortageIn,
+  usesPool,
   withOriginalTexts,
 } from '../../src/index.js'
-import { CREATE_POOL, fillPool, POOL_NUMBERING, poolNeedOf, usesPool } from '../../src/internal.js'
 import { asSent, type Judge } from './sqlite.js'
 
 /** What a node knows of a database. */

@@ -2,12 +2,15 @@ import type { Client } from '@dbcluster/client'
 import { toCamelCase, toSnakeCase } from '@dbcluster/client/internal'
 import {
   DbClusterError,
+  effectOf,
+  SETTING_KINDS,
   SETTING_NAMES,
+  SETTING_ROWS,
   type Settings,
   type SettingsChange,
   type SettingsResult,
+  writtenSetting,
 } from '@dbcluster/protocol'
-import { effectOf, SETTING_KINDS, SETTING_ROWS, writtenSetting } from '@dbcluster/protocol/internal'
 import type { Command } from 'commander'
 import { withDatabase } from '../../connection/database-connection.js'
 import type { JsonOptions, ProcessInit } from '../../connection/key-connection.js'

@@ -14,10 +14,22 @@ import {
 } from '@dbcluster/backup'
 import { createLibp2pTransport } from '@dbcluster/client/libp2p'
 import type { NodeConfig } from '@dbcluster/config'
-import { FIRST_LEVEL, isDbClusterError, type Logger, type NetworkStatus, toDbClusterError } from '@dbcluster/protocol'
-import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
-import { deriveKey, type NetworkKeys, readIdentity, readSecretFile } from '@dbcluster/runtime'
-import { publicKeyOf, readNetworkKeys } from '@dbcluster/runtime/internal'
+import {
+  FIRST_LEVEL,
+  isDbClusterError,
+  type Logger,
+  type NetworkStatus,
+  OLDEST_LEVEL,
+  toDbClusterError,
+} from '@dbcluster/protocol'
+import {
+  deriveKey,
+  type NetworkKeys,
+  publicKeyOf,
+  readIdentity,
+  readNetworkKeys,
+  readSecretFile,
+} from '@dbcluster/runtime'
 import { onWarnings } from '../../terminal/warnings.js'
 import { checkWritable, type Finding, failure, tooOld } from './machine.js'
 

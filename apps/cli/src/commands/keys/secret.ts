@@ -1,8 +1,7 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { DbClusterError } from '@dbcluster/protocol'
-import { loadOrCreateKeys } from '@dbcluster/runtime'
-import { formatSecret, generateSecret, keysOfSecret, publicKeyOf } from '@dbcluster/runtime/internal'
+import { formatSecret, generateSecret, keysOfSecret, loadOrCreateKeys, publicKeyOf } from '@dbcluster/runtime'
 import type { Command } from 'commander'
 import { keyFilesOf, usesSecret } from '../../connection/data-directory.js'
 

@@ -1,5 +1,5 @@
 import type { HistoryGap, HistoryPage, HistoryRecord } from '@dbcluster/protocol'
-import { SET_BACK_STEP } from '@dbcluster/protocol/internal'
+import { SET_BACK_STEP } from '@dbcluster/protocol'
 import type { Backup } from '../../catalog/listing.js'
 import { readRecord } from '../../catalog/read-record.js'
 import { unlessDamaged } from '../../store/store-errors.js'
@@ -28,7 +28,7 @@ export interface Replay {
   readonly entries: AsyncIterable<HistoryRecord>
   /** The index of the last entry that was handed out, and the time of the entry before which the replay has stopped. */
   reached(): { readonly index: number; readonly nextAtMs: number | undefined }
-  /** For the user: why the state may differ from the requested moment. @internal */
+  /** For the user: why the state may differ from the requested moment. */
   notes(): readonly string[]
 }
 

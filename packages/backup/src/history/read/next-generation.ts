@@ -1,4 +1,4 @@
-import { SET_BACK_STEP, setBacksOf } from '@dbcluster/protocol/internal'
+import { SET_BACK_STEP, setBacksOf } from '@dbcluster/protocol'
 import { SPREAD_MAX_MS } from '../../catalog/set-backs.js'
 import { hasEnded, isSameGeneration, type Restorable, setBacksIn, takenAtMs } from '../../restorable.js'
 import { SEED_INDEX } from '../segment-name.js'

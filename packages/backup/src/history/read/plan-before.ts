@@ -1,5 +1,4 @@
-import { DbClusterError, formatPosition, type HistoryPosition } from '@dbcluster/protocol'
-import { SET_BACK_STEP, setBacksOf } from '@dbcluster/protocol/internal'
+import { DbClusterError, formatPosition, type HistoryPosition, SET_BACK_STEP, setBacksOf } from '@dbcluster/protocol'
 import type { TimelineKey } from './chain.js'
 import { beginningOf } from './generations.js'
 import {

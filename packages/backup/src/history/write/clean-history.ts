@@ -1,4 +1,4 @@
-import { setBacksOf } from '@dbcluster/protocol/internal'
+import { setBacksOf } from '@dbcluster/protocol'
 import type { BackupCatalog } from '../../catalog/backup-catalog.js'
 import { type Cleaning, isForgotten } from '../../catalog/clean-catalog.js'
 import { comparePositions, groupsOf } from '../../catalog/copy-order.js'

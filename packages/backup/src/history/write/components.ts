@@ -30,7 +30,7 @@ export interface HistoryComponents {
   readonly logs: {
     /** @returns undefined if there is no such replica, or if it cannot be read now */
     read(name: string, range: LogRange & { readonly signal: AbortSignal }): Promise<ReplicaRead | undefined>
-    /** While this stays the same, a read of an awake replica finds nothing new. Undefined unless the replica is idle. @internal */
+    /** While this stays the same, a read of an awake replica finds nothing new. Undefined unless the replica is idle. */
     idleStamp(name: string): string | undefined
     /** Keeps the entries after this index in the log. Undefined: none need to stay. */
     hold(name: string, afterIndex: number | undefined): void

@@ -1,6 +1,6 @@
 /** A history continues only if the replica's log has the entries with which the store ends. An index alone proves nothing: disks that were set back use it again. */
 import type { HistoryRecord } from '@dbcluster/protocol'
-import { SET_BACK_STEP } from '@dbcluster/protocol/internal'
+import { SET_BACK_STEP } from '@dbcluster/protocol'
 import { SPREAD_MAX_MS, type Verdict } from '../../catalog/set-backs.js'
 import { unlessDamaged } from '../../store/store-errors.js'
 import type { HistoryStore } from '../history-store.js'

@@ -1,5 +1,5 @@
+import type { HistoryFill } from '@dbcluster/protocol'
 import { encodeMessage, toDbClusterError } from '@dbcluster/protocol'
-import type { HistoryFill } from '@dbcluster/protocol/internal'
 import type { Subject } from '../../schedule/backup-plan.js'
 import { probeStore } from '../../store/probe-store.js'
 import type { WriterContext } from './context.js'

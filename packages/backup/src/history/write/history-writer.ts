@@ -3,10 +3,11 @@ import {
   createChecker,
   DbClusterError,
   decodeMessage,
+  HistoryFillSchema,
   type HistoryPosition,
+  setBacksOf,
   toDbClusterError,
 } from '@dbcluster/protocol'
-import { HistoryFillSchema, setBacksOf } from '@dbcluster/protocol/internal'
 import type { LastWrite } from '../../catalog/backup-record.js'
 import type { LifeState } from '../../catalog/retention.js'
 import type { LastBackup, Subject } from '../../schedule/backup-plan.js'

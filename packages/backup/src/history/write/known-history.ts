@@ -1,5 +1,5 @@
 import type { HistoryReport, StoredImage } from '@dbcluster/protocol'
-import { SET_BACK_STEP, setBacksOf } from '@dbcluster/protocol/internal'
+import { SET_BACK_STEP, setBacksOf } from '@dbcluster/protocol'
 import type { Verdict } from '../../catalog/set-backs.js'
 import type { Subject } from '../../schedule/backup-plan.js'
 import type { SegmentRange, Timeline } from '../segment-name.js'

@@ -1,5 +1,5 @@
 import type { HistoryRecord, HistoryReport, LogEntry } from '@dbcluster/protocol'
-import { type HistoryFill, setBacksOf } from '@dbcluster/protocol/internal'
+import { type HistoryFill, setBacksOf } from '@dbcluster/protocol'
 import { lastPurgeOf, purgedIndexOf } from '../../catalog/purge-mark.js'
 import type { Subject } from '../../schedule/backup-plan.js'
 import { OneAtATime } from '../../store/one-at-a-time.js'

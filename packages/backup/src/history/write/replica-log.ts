@@ -1,5 +1,5 @@
 import type { CopyPosition } from '@dbcluster/protocol'
-import { SET_BACK_STEP } from '@dbcluster/protocol/internal'
+import { SET_BACK_STEP } from '@dbcluster/protocol'
 import type { LastWrite } from '../../catalog/backup-record.js'
 import type { Subject } from '../../schedule/backup-plan.js'
 import { SEED_INDEX, SEGMENT_MAX_BYTES } from '../segment-name.js'

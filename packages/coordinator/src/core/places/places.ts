@@ -32,7 +32,7 @@ export interface PlaceCounts {
   readonly used: number
   /** Replicas that wait for a place or a turn. */
   readonly waiting: number
-  /** How many replicas may start at once, how many have since the node's start, the time of one, and the wait of the next. @internal */
+  /** How many replicas may start at once, how many have since the node's start, the time of one, and the wait of the next. */
   readonly turns?: Readonly<Record<'max' | 'total' | 'meanMs' | 'waitMs', number>>
   /** Replicas that gave their places up at the request of this node, since its start. */
   readonly evictions: Readonly<Record<Eviction['reason'], number>>

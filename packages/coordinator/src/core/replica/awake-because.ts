@@ -14,15 +14,15 @@ export interface OwnReplica {
   readonly awakeBecause: string | undefined
   /** While the database wakes: a message that names the nodes without a free place. It is computed on access. */
   readonly waitsBecause?: string | undefined
-  /** How long the replica would wait for its turn, if a query wanted it now. It is computed on access. @internal */
+  /** How long the replica would wait for its turn, if a query wanted it now. It is computed on access. */
   readonly turnWaitMs?: number
   /** Whether the replica has known no leader for 10 s, which is longer than any election takes. */
   readonly leaderless: boolean
   /** Whether the replica was the leader at the last poll, a few seconds ago at most. For display only: no read may rely on it. */
   readonly leads?: boolean
-  /** Whether its run is over, and its rqlited is about to stop. @internal */
+  /** Whether its run is over, and its rqlited is about to stop. */
   readonly isStopping?: boolean
-  /** Whether it runs or waits to run, so that its file is not read. @internal */
+  /** Whether it runs or waits to run, so that its file is not read. */
   readonly isUp?: boolean
   /** The stop record of a sleeping replica. Set only if the file has all writes that the replica knew when it stopped. */
   readonly stopped?: StopRecord | undefined

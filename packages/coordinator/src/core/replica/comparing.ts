@@ -1,5 +1,5 @@
 import type { ReplicaState } from '@dbcluster/protocol'
-import { UNCOMPARED_LEVEL } from '@dbcluster/protocol/internal'
+import { UNCOMPARED_LEVEL } from '@dbcluster/protocol'
 import type { HostAnswer } from '../host-questions.js'
 import { onDamage } from './damage.js'
 import { DIFFERS } from './disowned.js'

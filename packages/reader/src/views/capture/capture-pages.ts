@@ -1,5 +1,5 @@
 import { closeSync, openSync, statfsSync } from 'node:fs'
-import { SYNC_PAGE_BYTES as PAGE_BYTES } from '@dbcluster/protocol/internal'
+import { SYNC_PAGE_BYTES as PAGE_BYTES } from '@dbcluster/protocol'
 import type { MarkedPages } from '../marked-pages.js'
 import type { PrivateFile } from '../private-file.js'
 import { ViewFailure } from '../view-failure.js'

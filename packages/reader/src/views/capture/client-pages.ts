@@ -1,5 +1,5 @@
 import { DATABASE_HEADER, journalModeBytes } from '@dbcluster/base'
-import { SYNC_PAGE_BYTES as PAGE_BYTES } from '@dbcluster/protocol/internal'
+import { SYNC_PAGE_BYTES as PAGE_BYTES } from '@dbcluster/protocol'
 import type { PrivateFile } from '../private-file.js'
 
 /** The length of a b-tree page's header, by its first byte. In a file below 128 GiB, an overflow page begins with 0 or 1. */

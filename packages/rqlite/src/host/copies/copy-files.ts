@@ -3,7 +3,7 @@ import { hash } from 'node:crypto'
 import { mkdirSync, readdirSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { type FileSeries, fetchFiles, readPiece, syncLocalPath, transferFailure } from '@dbcluster/base'
-import type { CopyPiece } from '@dbcluster/protocol/internal'
+import type { CopyPiece } from '@dbcluster/protocol'
 import { linkOrCopy } from '../../internals/replica-files.js'
 
 type CopiedFile = CopyPiece['files'][number]

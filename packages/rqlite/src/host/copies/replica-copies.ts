@@ -1,8 +1,15 @@
 import { existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { syncLocalPath, totalBytes } from '@dbcluster/base'
-import { createChecker, DbClusterError, decodeMessage, encodeMessage } from '@dbcluster/protocol'
-import { type CopyPiece, CopyPieceSchema, type PieceRequest } from '@dbcluster/protocol/internal'
+import {
+  type CopyPiece,
+  CopyPieceSchema,
+  createChecker,
+  DbClusterError,
+  decodeMessage,
+  encodeMessage,
+  type PieceRequest,
+} from '@dbcluster/protocol'
 import type { VerifyRequest } from '../../integrity/replica-integrity.js'
 import { withChecksums } from '../../integrity/sleeping-files.js'
 import { createStopFile } from '../../integrity/stop-file.js'

@@ -12,7 +12,7 @@ export interface PurgeInit {
   /** How long directories are kept; 0 keeps them forever. */
   readonly retentionMs: number
   readonly logger: Logger
-  /** The time that the clocks of a majority have reached; 0 if that is unknown. @default Date.now @internal */
+  /** The time that the clocks of a majority have reached; 0 if that is unknown. @default Date.now */
   readonly reachedMs?: () => number
 }
 

@@ -30,7 +30,7 @@ export interface RemovedReplica {
   readonly settings?: SettingValues | undefined
   /** Whether the database enforced foreign keys. Absent if the files of the replica do not say. */
   readonly foreignKeys?: boolean | undefined
-  /** @internal Its first snapshot was an empty file. */
+  /** Its first snapshot was an empty file. */
   readonly beganEmpty?: boolean | undefined
   /** Path of its SQLite file. */
   readonly file: string
@@ -82,7 +82,7 @@ export class RemovedReplicas {
     return false
   }
 
-  /** Like {@link verify}, for callers that ask again and again: it reads the files at most once an hour. An unreadable replica is not sound. @internal */
+  /** Like {@link verify}, for callers that ask again and again: it reads the files at most once an hour. An unreadable replica is not sound. */
   isSound(replica: RemovedReplica): Promise<boolean> {
     const last = this.#verified.get(replica)
     if (last !== undefined && performance.now() - last.atMs < VERIFIED_FOR_MS) return last.isSound
@@ -110,7 +110,6 @@ export class RemovedReplicas {
    * Where the log of a cluster's quarantined replica ends, with the entries that it has not applied.
    * @returns undefined when no such replica is in quarantine
    * @throws Error when its log cannot be read
-   * @internal
    */
   async logEndOf(clusterId: string): Promise<Pick<CopyPosition, 'recovery' | 'index'> | undefined> {
     await this.list()

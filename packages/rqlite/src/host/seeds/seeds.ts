@@ -2,8 +2,13 @@ import { closeSync, openSync, readFileSync, statSync, writeFileSync, writeSync }
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DATABASE_HEADER, emptyDatabase, journalModeBytes } from '@dbcluster/base'
-import { DbClusterError, type Decree, type ReplicaAssignment } from '@dbcluster/protocol'
-import { FETCHED_SEED_MAX_BYTES, type FileRequest } from '@dbcluster/protocol/internal'
+import {
+  DbClusterError,
+  type Decree,
+  FETCHED_SEED_MAX_BYTES,
+  type FileRequest,
+  type ReplicaAssignment,
+} from '@dbcluster/protocol'
 import type { ReplicaSpec } from '../../arguments/replica-spec.js'
 import { beginFirstSnapshot } from '../../internals/first-snapshot.js'
 import { linkOrCopy } from '../../internals/replica-files.js'

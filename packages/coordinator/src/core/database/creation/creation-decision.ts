@@ -1,6 +1,5 @@
 import { inheritedOrigin, inheritedSources } from '@dbcluster/metadata'
-import { type Decree, finalName, type ReplicaAssignment } from '@dbcluster/protocol'
-import { lifeIdOf } from '@dbcluster/protocol/internal'
+import { type Decree, finalName, lifeIdOf, type ReplicaAssignment } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
 import { highestVote, isVoid, voidDecree } from '../../network/consensus/proposal.js'
 import { isBootstrapped } from '../../upgrader.js'

@@ -1,4 +1,4 @@
-import { refusalIfUnreached } from '@dbcluster/metadata/internal'
+import { refusalIfUnreached } from '@dbcluster/metadata'
 import {
   type Ballot,
   compareBallots,

@@ -1,5 +1,4 @@
-import { type DatabaseRecord, type Decree, finalName, successorName } from '@dbcluster/protocol'
-import { LIFE_END_LEVEL } from '@dbcluster/protocol/internal'
+import { type DatabaseRecord, type Decree, finalName, LIFE_END_LEVEL, successorName } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
 
 /** The generation of a name that is decided next. */

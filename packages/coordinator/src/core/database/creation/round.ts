@@ -3,10 +3,10 @@ import {
   compareBallots,
   type DbClusterError,
   type Decree,
+  FETCHED_SEED_MAX_BYTES,
   type NodeMessage,
   type NodeMessageOf,
 } from '@dbcluster/protocol'
-import { FETCHED_SEED_MAX_BYTES } from '@dbcluster/protocol/internal'
 import type { CoreContext } from '../../context.js'
 import { memoryOf } from '../../network/consensus/acceptor-memory.js'
 import { nextBallot, Tally } from '../../network/consensus/proposal.js'

@@ -1,5 +1,4 @@
-import { compareText, type NodeMessageOf, type Roster, type RosterMember } from '@dbcluster/protocol'
-import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
+import { compareText, type NodeMessageOf, OLDEST_LEVEL, type Roster, type RosterMember } from '@dbcluster/protocol'
 import { type CoreContext, Part } from '../../context.js'
 import type { AdmissionWait } from './admission-wait.js'
 

@@ -6,10 +6,11 @@ import {
   type NodeInfo,
   type NodeMessage,
   type NodeMessageType,
+  OLDEST_LEVEL,
   readVersion,
+  UPGRADE_ADVICE,
   versionTooOld,
 } from '@dbcluster/protocol'
-import { OLDEST_LEVEL, UPGRADE_ADVICE } from '@dbcluster/protocol/internal'
 import { type CoreContext, Part } from '../../context.js'
 
 /** Messages that a node needs to announce its level, and to learn that of the network. */

@@ -1,5 +1,5 @@
 import { DATABASE_HEADER } from '@dbcluster/base'
-import { Engine, FilePages, loadModule, type Work } from '@dbcluster/reader/internal'
+import { Engine, FilePages, loadModule, type Work } from '@dbcluster/reader'
 
 const [INTEGER, TEXT, ROW, DONE, STABLE_PLANS, TRANSIENT] = [1, 3, 100, 101, 1007, -1]
 /** Long, because nothing here takes a read over. The checks still cost their time. */

@@ -1,1 +1,0 @@
-export { chooseRaftListenHost } from './raft-listen-host.js'

@@ -1,1 +1,0 @@
-export { memberPublicKey } from './admission/member-keys.js'
