@@ -26,16 +26,15 @@ export interface AdmissionLimits {
 export interface AdminComponents extends DatabaseComponents {
   readonly coordinator: DatabaseComponents['coordinator'] &
     Pick<Coordinator, 'databases' | 'nodes' | 'roster' | 'admitted' | 'key' | 'keys'> &
-    Pick<Coordinator, 'countDatabases' | 'records' | 'requireLevel' | 'upgradeWait' | 'hasCaughtUp'> &
-    Partial<Pick<Coordinator, 'admissionWait'>>
+    Pick<Coordinator, 'countDatabases' | 'records' | 'requireLevel' | 'upgradeWait' | 'hasCaughtUp' | 'admissionWait'>
   /** The directory in which the coordinator finds seeds: the files that new databases start from. Each is named `ID.sqlite`. */
   readonly seedsDirectory: string
   /** Measures the disk space that each replica on this node uses. */
   readonly sizes: Pick<ReplicaSizes, 'of'>
   /** Lists this node's quarantined replicas of deleted or replaced databases, oldest first. */
-  readonly removedReplicas: Pick<RemovedReplicas, 'list'> & Partial<Pick<RemovedReplicas, 'verify'>>
-  /** All replicas in this node's quarantine. If undefined, the status of a drained node shows none, and a purge deletes none. */
-  readonly remains: (Pick<Remains, 'list'> & Partial<Pick<Remains, 'present' | 'erase'>>) | undefined
+  readonly removedReplicas: Pick<RemovedReplicas, 'list' | 'verify' | 'isSound'>
+  /** All replicas in this node's quarantine. */
+  readonly remains: Pick<Remains, 'list' | 'present' | 'erase'>
   /** Copies a replica at an exact Raft index, and replays archived writes. Undefined if the node cannot read the log of its rqlited. */
   readonly logs: Pick<ReplicaLogs, 'takeImage' | 'replay'> | undefined
   /** The SQLite version of this node's rqlited. A restore warns if the history was written with another version. */

@@ -46,8 +46,8 @@ export interface JobRunnerInit {
   readonly audit: AuditLog
   readonly logger: Logger
   nowMs(): number
-  /** Records expire by the time that a majority has reached. @default `nowMs` */
-  readonly time?: { reachedMs(): number }
+  /** Records expire by the time that a majority has reached. */
+  readonly time: { reachedMs(): number }
   /** Time since the last request to a database of this node. */
   quietMs(): number
   /** A job is cancelled if its caller sends no request for this long. @default 60_000 */
@@ -253,7 +253,7 @@ export class JobRunner {
   /** Cancels abandoned jobs, and deletes the records of old jobs. */
   #cleanUp(idleMs: number): void {
     const counts = new Map<string, number>()
-    const keptSinceMs = (this.#init.time?.reachedMs() ?? this.#init.nowMs()) - KEPT.ms
+    const keptSinceMs = this.#init.time.reachedMs() - KEPT.ms
     for (const [newer, job] of [...this.#jobs.values()].reverse().entries()) {
       if (job.isActive && job.idleMs > idleMs) void job.cancel(abandoned(idleMs))
       if (job.isActive) continue

@@ -20,8 +20,7 @@ import type { AdminComponents } from '../components.js'
 import { notFound } from '../find-database.js'
 
 /** What a node needs to create keys. */
-export type KeyComponents = Pick<AdminComponents, 'coordinator' | 'network' | 'nowMs'> &
-  Partial<Pick<AdminComponents, 'time'>>
+export type KeyComponents = Pick<AdminComponents, 'coordinator' | 'network' | 'nowMs' | 'time'>
 
 /** The properties of a requested API key. `app` is an app whose keys the caller may manage. */
 export type WantedKey = Omit<Extract<Operation, { op: 'createKey' }>, 'op'> & { readonly app: string }
@@ -138,7 +137,7 @@ const freeRecord = (
   keys: readonly KeyRecord[],
   owner: string | undefined,
 ): KeyRecord | undefined => {
-  const reachedMs = node.time?.reachedMs() ?? node.nowMs()
+  const reachedMs = node.time.reachedMs()
   const ended = keys.filter(
     (key) => hasEnded(node, key) || (key.grant?.expiresAtMs ?? Number.POSITIVE_INFINITY) <= reachedMs,
   )

@@ -1,4 +1,3 @@
-import { admissionWait } from '@dbcluster/coordinator'
 import { effectiveReplicas } from '@dbcluster/metadata'
 import {
   formatDuration,
@@ -56,11 +55,7 @@ export const networkStatus = (
   const [first, ...others] = up.flatMap(({ peer_id }) => infos.get(peer_id)?.repairs ?? [])
   if (coordinator.upgradeWait !== undefined) return { nodes, level, waiting: coordinator.upgradeWait }
   if (coordinator.admitted) return { nodes, level, ...(first && { repairs: others.reduce(addProgress, first) }) }
-  return {
-    nodes,
-    level,
-    waiting: coordinator.admissionWait ?? admissionWait(coordinator.roster, network.connectedPeers()),
-  }
+  return { nodes, level, waiting: coordinator.admissionWait }
 }
 
 /** Returns the network's status. An operator also sees what each drained node still keeps in its quarantine folder. */
@@ -73,9 +68,7 @@ export const answerNetworkStatus = async (node: AdminComponents, context: Reques
   const others = drained.map(({ peer_id }) => peer_id).filter((peerId) => peerId !== network.peerId)
   const answers = await peerAnswers<NetworkStatus>(network, others, context)
   const own =
-    remains && others.length < drained.length
-      ? await quarantineLeft(remains, coordinator, await copiedElsewhere(node))
-      : undefined
+    others.length < drained.length ? await quarantineLeft(remains, coordinator, await copiedElsewhere(node)) : undefined
   const nodes = status.nodes.map((one) => {
     const { peer_id } = one
     const answered = answers.get(peer_id)?.nodes.find((other) => other.peer_id === peer_id)

@@ -10,15 +10,13 @@ import {
   type QuarantinedReplicas,
   QuarantinedReplicasSchema,
 } from '@dbcluster/protocol'
-import type { RemovedReplicas } from '@dbcluster/rqlite'
 import type { AdminComponents } from '../components.js'
 
 const ANSWER_WITHIN_MS = 3_000
 const checker = createChecker(QuarantinedReplicasSchema)
 
 /** What a node needs to compare its quarantine with those of the other nodes. */
-export interface OtherCopiesComponents extends Pick<AdminComponents, 'network'> {
-  readonly removedReplicas: AdminComponents['removedReplicas'] & Partial<Pick<RemovedReplicas, 'isSound'>>
+export interface OtherCopiesComponents extends Pick<AdminComponents, 'network' | 'removedReplicas'> {
   readonly coordinator: Pick<Coordinator, 'nodes' | 'roster'>
   readonly backups: Pick<Backups, 'hasLastCopy'> | undefined
 }
@@ -63,7 +61,7 @@ export const answerQuarantine = async (
     const replica = replicas.get(clusterId)
     if (replica?.position === undefined || replica.position.estimated === true) return false
     const isAsNew = (replica.position.recovery - recovery || replica.position.index - index) >= 0
-    return isAsNew && (await removedReplicas.isSound?.(replica)) !== false
+    return isAsNew && (await removedReplicas.isSound(replica)) !== false
   }
   // If the verifications outlast the request, the drained node keeps its replicas and asks again.
   const kept: QuarantinedReplicas[number][] = []

@@ -118,13 +118,13 @@ const deleteFiles = async (
   const known = coordinator.record(name)
   if (known === undefined || known.decree.generation + Number(known.deleted) <= generation) throw inUse()
   for (const one of [successorName(name), name]) {
-    const present = await remains?.present?.(one)
+    const present = await remains.present(one)
     if (present !== undefined && isPurged(present)) throw inUse()
   }
   await jobs.erase({ app, database, generation }, mayHoldRows)
   pageLogs.drop(name)
   await pageLogs.settle(name)
-  await remains?.erase?.((other) => finalName(other) === name, isPurged)
+  await remains.erase((other) => finalName(other) === name, isPurged)
   // This node may have uploaded the old replica meanwhile.
   await node.backups?.purge(name, { signal, through: generation }).catch(unlessOnlyVersionsStay)
 }

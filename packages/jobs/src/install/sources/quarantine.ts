@@ -9,7 +9,7 @@ type Components = RestorableComponents & RebuildComponents
 /** Verifies the replica, so that its damage reaches no new database (I17). @throws DbClusterError `BACKUP_DAMAGED`, `BACKUP_NOT_FOUND` */
 export const requireSound = async (node: Components, name: string, info: BackupInfo): Promise<void> => {
   const { file } = await findRemoved(node, name, info)
-  if ((await node.removedReplicas.verify?.(file)) !== false) return
+  if ((await node.removedReplicas.verify(file)) !== false) return
   const { peerId } = node.network
   throw new DbClusterError('BACKUP_DAMAGED', `the replica of ${name} in the quarantine of node ${peerId} is damaged`, {
     hint: '`dbcluster backup list NAME` shows the other copies, which may be older. A second restore takes the newest of them',
