@@ -2,12 +2,10 @@ import { randomUUID } from 'node:crypto'
 import { asUuid7, vectorBytes } from '@dbcluster/base/portable'
 import type { DatabaseSyncInstance } from '@photostructure/sqlite'
 import { createEvaluator } from '../evaluate.js'
+import type { Value } from '../wasm/c-api.js'
 import { createRegexpTest } from './regexp.js'
 import { uuidBytes, uuidText, uuidTimeMs } from './uuids.js'
 import { cosineDistance, distanceOfValues, euclideanDistance, vectorText } from './vectors.js'
-
-/** A value of SQL. A bigint is an INTEGER, and a number is a REAL. */
-export type Value = null | number | bigint | string | Uint8Array
 
 /** A scalar function of SQL. */
 export interface ScalarFunction {

@@ -1,6 +1,9 @@
 /** An address in SQLite's memory. */
 export type Pointer = number
 
+/** A value of SQL. A bigint is an INTEGER, and a number is a REAL. */
+export type Value = null | number | bigint | string | Uint8Array
+
 type Called =
   | `bind_${'blob' | 'double' | 'int64' | 'null' | 'text' | 'parameter_count' | 'parameter_name'}`
   | `column_${'blob' | 'bytes' | 'count' | 'decltype' | 'double' | 'name' | 'type'}`

@@ -1,5 +1,4 @@
-import type { Value } from '../functions/libsql-functions.js'
-import { BLOB, INTEGER, type Pointer, REAL, TEXT, TRANSIENT } from './c-api.js'
+import { BLOB, INTEGER, type Pointer, REAL, TEXT, TRANSIENT, type Value } from './c-api.js'
 import type { SqliteInstance } from './instance.js'
 
 /** Flags of `sqlite3_create_function` (https://sqlite.org/c3ref/c_deterministic.html). */

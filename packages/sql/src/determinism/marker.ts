@@ -3,7 +3,7 @@ import { asciiLower, nameOf, quoteString } from '../identifier.js'
 import { significantTokens } from '../lexer.js'
 import { withoutRewrites } from '../syntax/stored-form.js'
 import type { Token } from '../token.js'
-import { withSingleQuotes } from '../upgrader/quoted-defaults.js'
+import { withSingleQuotes } from '../upgrader.js'
 import type { SchemaRow } from './schema-row.js'
 
 /*

@@ -1,6 +1,6 @@
 import { DatabaseSync } from '@photostructure/sqlite'
-import { LIBSQL_FUNCTIONS, type Value } from '../../functions/libsql-functions.js'
-import type { Pointer } from '../../wasm/c-api.js'
+import { LIBSQL_FUNCTIONS } from '../../functions/libsql-functions.js'
+import type { Pointer, Value } from '../../wasm/c-api.js'
 import { FUNCTION, functionOf } from '../../wasm/functions.js'
 import type { SqliteInstance } from '../../wasm/instance.js'
 import { Percentile } from './percentile.js'

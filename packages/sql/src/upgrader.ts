@@ -1,6 +1,6 @@
-import { quoteString } from '../identifier.js'
-import { applyEdits } from '../syntax/edits.js'
-import { tryParse } from '../syntax/parse.js'
+import { quoteString } from './identifier.js'
+import { applyEdits } from './syntax/edits.js'
+import { tryParse } from './syntax/parse.js'
 
 /** Earlier releases accepted `DEFAULT (datetime("now"))`. SQLite would not open an export with that. */
 export const withSingleQuotes = (original: string): string => {
