@@ -276,7 +276,7 @@ export const createWorld = (init: WorldInit = {}): World => {
       records: () => [],
       hasCaughtUp: true,
       upgradeWait: undefined,
-      admissionWait: { reason: 'no node is connected', advice: 'check the peers' },
+      admissionWait: { reason: 'no node of the network is connected', advice: 'check the peers' },
       ...{ certainStop: () => undefined, voteOnSleep: () => undefined },
       ...init.progress,
     },
