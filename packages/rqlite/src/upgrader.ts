@@ -34,6 +34,9 @@ export const hasWritesAfterSnapshot = async (
 export const beganAsMember = ({ byFiles, replicas }: Decree, raftId: string): boolean =>
   (byFiles ? replicas : replicas.slice(0, 1)).some((replica) => replica.raftId === raftId)
 
+/** Whether the log of a database follows the snapshot of an empty file. Below level 5, a database without a seed had no such snapshot. */
+export const beganFromEmptyFile = ({ byFiles, seed }: Decree): boolean => byFiles === true && seed === undefined
+
 /**
  * The content of `member.json` in today's form. Below level 6, only the record of the last process had `foreignKeys`.
  * @param readStarted reads that record

@@ -2,9 +2,10 @@ import { randomBytes } from 'node:crypto'
 import { linkSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { COPY_PIECE_BYTES, CopyPieceSchema, createChecker } from '@dbcluster/protocol'
+import { COPY_PIECE_BYTES, CopyPieceSchema, createChecker, type Decree } from '@dbcluster/protocol'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import { readCopyPiece, receiveFiles } from '../src/host/copies/copy-files.js'
+import { originOf } from '../src/host/removal/origin.js'
 
 const FILES = {
   a: randomBytes(COPY_PIECE_BYTES),
@@ -58,4 +59,10 @@ test.each([
 ])('a piece with the path %s is valid: %s', (name, isValid) => {
   const piece = { files: [{ names: [name], bytes: 0, version: '' }], content: new Uint8Array(), sha256: '' }
   expect(createChecker(CopyPieceSchema).is(piece)).toBe(isValid)
+})
+
+test('the copy of a bootstrapped database does not claim that it began from an empty file', () => {
+  const bootstrapped = { foreignKeys: true } as Decree
+  expect(originOf(bootstrapped).beganEmpty).toBe(false)
+  expect(originOf({ ...bootstrapped, byFiles: true }).beganEmpty).toBe(true)
 })

@@ -2,7 +2,7 @@ import type { Decree } from '@dbcluster/protocol'
 import { replicaFiles } from '../../internals/replica-files.js'
 import { readMarkedFile } from '../../process/marked-files.js'
 import { readProcessRecord } from '../../process/process-record.js'
-import { upgradeMember } from '../../upgrader.js'
+import { beganFromEmptyFile, upgradeMember } from '../../upgrader.js'
 
 /** What a restore from the quarantine needs of a decree. `member.json` keeps it, because the next database of the name replaces the decree. */
 interface Origin {
@@ -10,10 +10,10 @@ interface Origin {
   readonly beganEmpty?: boolean | undefined
 }
 
-/** The fields for `member.json` of a replica of a new database. */
-export const originOf = ({ foreignKeys, seed }: Decree): Origin => ({
-  foreignKeys,
-  beganEmpty: seed === undefined,
+/** The fields for `member.json` of a replica that is made from files: that of a new database, or a copy. */
+export const originOf = (decree: Decree): Origin => ({
+  foreignKeys: decree.foreignKeys,
+  beganEmpty: beganFromEmptyFile(decree),
 })
 
 /** A replica that has joined its cluster lacks `beganEmpty`. */
