@@ -203,6 +203,11 @@ export const testStoppedUpgrade = ({ old, level }: Upgrade): void => {
   })
 
   test('the SDK, the gateway and the command of the release work, and the history runs', async () => {
+    // A database from below level 3 has no history until its first image is stored.
+    await eventually('the history has begun', async () => {
+      const { notes } = await cluster.ask(0, { op: 'previewRestore', database: 'awake', atMs: Date.now() })
+      return notes.length === 0
+    })
     const more = [...rows]
     await write(more)
     await expectRows(1, more)
