@@ -110,14 +110,21 @@ export const useLeaveWarning = (isWanted: boolean): void =>
     return () => removeEventListener('beforeunload', warn)
   }, [isWanted])
 
+/** How often an event has happened. Each time, the component is drawn again. */
+export const useEventCount = (targetOf: () => EventTarget, type: string): number => {
+  const [count, setCount] = useState(0)
+  useEffect(() => {
+    const target = targetOf()
+    const onEvent = (): void => setCount((last) => last + 1)
+    target.addEventListener(type, onEvent)
+    return () => target.removeEventListener(type, onEvent)
+  }, [])
+  return count
+}
+
 /** The view in the address bar. */
 export const useRoute = (): Route => {
-  const [, setHash] = useState(location.hash)
-  useEffect(() => {
-    const onChange = (): void => setHash(location.hash)
-    addEventListener('hashchange', onChange)
-    return () => removeEventListener('hashchange', onChange)
-  }, [])
+  useEventCount(() => window, 'hashchange')
   return parseRoute(location.hash)
 }
 
@@ -134,22 +141,6 @@ export const useWidth = (element: { readonly current: Element | null }): number 
 
 /** Reads a colour of the style sheet. A canvas needs that, and must be drawn again when the function changes. */
 export const useColours = (): ((name: string) => string) => {
-  const [changes, setChanges] = useState(0)
-  useEffect(() => {
-    const scheme = matchMedia('(prefers-color-scheme: dark)')
-    const onChange = (): void => setChanges((last) => last + 1)
-    scheme.addEventListener('change', onChange)
-    return () => scheme.removeEventListener('change', onChange)
-  }, [])
+  const changes = useEventCount(() => matchMedia('(prefers-color-scheme: dark)'), 'change')
   return useCallback((name) => getComputedStyle(document.documentElement).getPropertyValue(`--${name}`), [changes])
 }
-
-/** The code of a view that the first one does not need. A server that was upgraded no longer has it. */
-export const useModule = <T>(load: () => Promise<T>): Resource<T> =>
-  useResource(
-    () =>
-      load().catch((cause: unknown) => {
-        throw new Error('This part of the dashboard could not be loaded. Load the page again.', { cause })
-      }),
-    [],
-  )

@@ -90,12 +90,9 @@ export class Session {
   }
 
   /** For operations that a client has no method for. */
-  async call<O extends keyof Results>(
-    operation: OperationOf<O>,
-    { app = this.who.app }: { readonly app?: string } = {},
-  ): Promise<Results[O]> {
+  async call<O extends keyof Results>(operation: OperationOf<O>): Promise<Results[O]> {
     const requestId = `page-${Math.random().toString(36).slice(2)}`
-    const { result } = await this.#transport(app).call<O>(operation, {
+    const { result } = await this.#transport(this.who.app).call<O>(operation, {
       timeoutMs: timeLimitMs((operation as Operation).op),
       requestId,
     })

@@ -1,6 +1,5 @@
 import type { JSX } from 'preact'
 import { useEffect, useRef } from 'preact/hooks'
-import { useModule } from './hooks.js'
 import { DatabasesPage } from './pages/databases/databases.js'
 import { JobsPage } from './pages/jobs.js'
 import { KeysPage } from './pages/keys.js'
@@ -9,7 +8,7 @@ import { OverviewPage } from './pages/overview/overview.js'
 import { hrefOf, type Route } from './routes.js'
 import { type Session, useSession } from './session.js'
 import { Icon, Logo } from './ui/icons.js'
-import { Empty, Loaded, Page } from './ui/page.js'
+import { Empty, lazy, Page } from './ui/page.js'
 import { Toasts } from './ui/toasts.js'
 
 /** The pages of the menu, and who has them. The nodes check each request, whatever the menu shows. */
@@ -125,26 +124,7 @@ const View = ({ route }: { readonly route: Route }): JSX.Element => {
   }
 }
 
-const QueryManyView = ({ query }: Pick<Route, 'query'>): JSX.Element => (
-  <Loaded resource={useModule(() => import('./pages/fleet/query-many.js'))}>
-    {({ QueryManyPage }) => <QueryManyPage query={query} />}
-  </Loaded>
-)
-
-const MigrationsView = ({ query }: Pick<Route, 'query'>): JSX.Element => (
-  <Loaded resource={useModule(() => import('./pages/fleet/migrations.js'))}>
-    {({ MigrationsPage }) => <MigrationsPage query={query} />}
-  </Loaded>
-)
-
-const CapacityView = ({ query }: Pick<Route, 'query'>): JSX.Element => (
-  <Loaded resource={useModule(() => import('./pages/capacity.js'))}>
-    {({ CapacityPage }) => <CapacityPage query={query} />}
-  </Loaded>
-)
-
-const DatabaseView = ({ route }: { readonly route: Extract<Route, { page: 'database' }> }): JSX.Element => (
-  <Loaded resource={useModule(() => import('./pages/database/database.js'))}>
-    {({ DatabasePage }) => <DatabasePage route={route} />}
-  </Loaded>
-)
+const QueryManyView = lazy(async () => (await import('./pages/fleet/query-many.js')).QueryManyPage)
+const MigrationsView = lazy(async () => (await import('./pages/fleet/migrations.js')).MigrationsPage)
+const CapacityView = lazy(async () => (await import('./pages/capacity.js')).CapacityPage)
+const DatabaseView = lazy(async () => (await import('./pages/database/database.js')).DatabasePage)

@@ -5,7 +5,7 @@ import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import type { DatabaseRef } from '../routes.js'
 import { useSession } from '../session.js'
-import { Dialog, FormDialog } from '../ui/dialog.js'
+import { CloseButton, Dialog, FormDialog } from '../ui/dialog.js'
 import { Checkbox, Select, Snippet, TextField } from '../ui/fields.js'
 
 const SCOPES = [
@@ -67,11 +67,7 @@ export const CreateKeyDialog = ({ of, onClose }: CreateKeyProps): JSX.Element =>
       <Dialog title="Your new key" onClose={onClose}>
         <p>Copy it now. The nodes keep only its hash, so it cannot be shown again.</p>
         <Snippet text={made} />
-        <footer>
-          <button type="button" class="primary" onClick={onClose}>
-            Done
-          </button>
-        </footer>
+        <CloseButton verb="Done" onClose={onClose} />
       </Dialog>
     )
   }

@@ -107,14 +107,7 @@ export const Keys = ({ of }: { readonly of?: DatabaseRef }): JSX.Element => {
                       { label: 'Actions', kind: 'bare number last', cell: revoke },
                     ]}
                   />
-                  <Pager
-                    page={page}
-                    size={PAGE_SIZE}
-                    count={rows.length}
-                    total={keys.length}
-                    hasNext={page * PAGE_SIZE < keys.length}
-                    onPage={setPage}
-                  />
+                  <Pager page={page} size={PAGE_SIZE} count={rows.length} total={keys.length} onPage={setPage} />
                 </>
               )}
             </div>

@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks'
 import { formatBytes, formatCount, formatNumber } from '../format.js'
 import { useResource } from '../hooks.js'
 import { hrefOf } from '../routes.js'
-import { Snippet, TextField } from '../ui/fields.js'
+import { Form, Snippet, TextField } from '../ui/fields.js'
 import { Card, Failure, Notice, WithCode } from '../ui/page.js'
 import { MonthlyRequests, RESOURCE_NAMES, Use } from './resources.js'
 
@@ -55,14 +55,13 @@ export const Planner = ({ query }: { readonly query: URLSearchParams }): JSX.Ele
     },
     [query.toString()],
   )
-  const submit = (event: Event): void => {
-    event.preventDefault()
+  const submit = (): void => {
     location.replace(hrefOf('capacity', typed))
     reload()
   }
   return (
     <Card title="Plan for a load">
-      <form class="toolbar fill" onSubmit={submit}>
+      <Form class="toolbar fill" onSubmit={submit}>
         {Object.entries(FIELDS).map(([name, { label, placeholder }]) => (
           <TextField
             key={name}
@@ -76,7 +75,7 @@ export const Planner = ({ query }: { readonly query: URLSearchParams }): JSX.Ele
         <button type="submit" class="primary">
           Plan
         </button>
-      </form>
+      </Form>
       <Failure error={error} />
       {plan ? (
         <Plan plan={plan} />

@@ -2,7 +2,7 @@ import type { ComponentChildren, JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import type { Action } from '../hooks.js'
 import { Dialog } from '../ui/dialog.js'
-import { TextField } from '../ui/fields.js'
+import { Form, TextField } from '../ui/fields.js'
 import { Logo } from '../ui/icons.js'
 import { Failure } from '../ui/page.js'
 
@@ -48,13 +48,10 @@ const CredentialForm = ({
   children,
 }: SignInProps & { readonly children?: ComponentChildren }): JSX.Element => {
   const [text, setText] = useState('')
-  const submit = (event: Event): void => {
-    event.preventDefault()
-    // An operator may paste the whole link.
-    onSubmit(text.trim().replace(/^.*#key=/, ''))
-  }
+  // An operator may paste the whole link.
+  const submit = (): void => onSubmit(text.trim().replace(/^.*#key=/, ''))
   return (
-    <form onSubmit={submit}>
+    <Form onSubmit={submit}>
       <TextField
         label="API key or JWT"
         type="password"
@@ -71,6 +68,6 @@ const CredentialForm = ({
           Sign in
         </button>
       </footer>
-    </form>
+    </Form>
   )
 }

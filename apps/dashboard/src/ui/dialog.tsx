@@ -1,7 +1,10 @@
+import type { JobStatus } from '@dbcluster/client'
 import type { ComponentChildren, JSX } from 'preact'
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { useAction, useLeaveWarning } from '../hooks.js'
-import { TextField } from './fields.js'
+import type { DatabaseRef } from '../routes.js'
+import { Form, TextField } from './fields.js'
+import { Progress } from './figures.js'
 import { Failure } from './page.js'
 
 interface DialogProps {
@@ -9,6 +12,12 @@ interface DialogProps {
   /** Escape calls it too. Absent: Escape does nothing. */
   readonly onClose?: (() => void) | undefined
   readonly children: ComponentChildren
+}
+
+/** What every dialog about one database gets. */
+export interface DatabaseDialogProps {
+  readonly of: DatabaseRef
+  readonly onClose: () => void
 }
 
 /** A modal dialog, open for as long as it is rendered. The focus then returns to where it was. */
@@ -45,21 +54,30 @@ export const Dialog = ({ title, onClose, children }: DialogProps): JSX.Element =
   )
 }
 
-/** The end of a dialog that only shows something. */
-export const CloseButton = ({ onClose }: { readonly onClose: () => void }): JSX.Element => (
+/** The end of a dialog that only shows something. With a `verb`, it is the primary button. */
+export const CloseButton = ({
+  onClose,
+  verb,
+}: {
+  readonly onClose: () => void
+  readonly verb?: string
+}): JSX.Element => (
   <footer>
-    <button type="button" onClick={onClose}>
-      Close
+    <button type="button" class={verb && 'primary'} onClick={onClose}>
+      {verb ?? 'Close'}
     </button>
   </footer>
 )
+
+/** What the button of a {@link FormDialog} does. A job reports to `onProgress`. */
+export type Work = (signal: AbortSignal, onProgress: (status: JobStatus) => void) => Promise<unknown>
 
 interface FormDialogProps extends DialogProps {
   readonly onClose: () => void
   /** The text of the button. */
   readonly verb: string
   /** What the button does. If it fails, the dialog shows why and keeps what was typed. */
-  readonly work: (signal: AbortSignal) => Promise<unknown>
+  readonly work: Work
   /** It destroys something: the user must type this name first. */
   readonly confirm?: string | undefined
   /** Whether the work has all that it needs. @default true */
@@ -68,7 +86,9 @@ interface FormDialogProps extends DialogProps {
   readonly canStop?: boolean
   /** Escape and a reload would lose something that was typed. */
   readonly hasEdits?: boolean
-  /** Shown while it works. */
+  /** The work is a job, whose progress is shown. */
+  readonly isJob?: boolean
+  /** Shown while other work runs. */
   readonly progress?: ComponentChildren
   /** Another button, at the start of the row. */
   readonly extra?: ComponentChildren
@@ -84,28 +104,30 @@ export const FormDialog = ({
   isReady = true,
   canStop = false,
   hasEdits = false,
+  isJob,
   progress,
   extra,
   children,
 }: FormDialogProps): JSX.Element => {
   const action = useAction()
   const [typed, setTyped] = useState('')
+  const [status, setStatus] = useState<JobStatus | undefined>(undefined)
   useLeaveWarning(hasEdits || action.isRunning)
   const mayStart = isReady && (confirm === undefined || typed.trim() === confirm)
-  const onSubmit = (event: Event): void => {
-    event.preventDefault()
-    if (mayStart) action.run(work)
+  const start = (signal: AbortSignal): Promise<unknown> => {
+    setStatus(undefined)
+    return work(signal, setStatus)
   }
   return (
     <Dialog title={title} onClose={action.isRunning || hasEdits ? undefined : onClose}>
-      <form onSubmit={onSubmit}>
+      <Form onSubmit={() => mayStart && action.run(start)}>
         <div class="fields">
           {children}
           {confirm !== undefined && (
             <TextField label={`Type ${confirm} to confirm`} value={typed} onChange={setTyped} />
           )}
         </div>
-        {action.isRunning && progress}
+        {action.isRunning && (isJob ? <Progress of={status} /> : progress)}
         <Failure error={action.error} />
         <footer>
           {extra}
@@ -125,7 +147,7 @@ export const FormDialog = ({
             {verb}
           </button>
         </footer>
-      </form>
+      </Form>
     </Dialog>
   )
 }

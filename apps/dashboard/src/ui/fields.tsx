@@ -1,4 +1,4 @@
-import type { JSX } from 'preact'
+import type { ComponentProps, JSX } from 'preact'
 import { useEffect, useId, useRef, useState } from 'preact/hooks'
 
 interface FieldProps<T> {
@@ -153,4 +153,16 @@ export const Snippet = ({ text }: { readonly text: string }): JSX.Element => {
       </button>
     </div>
   )
+}
+
+/** A form that the page handles itself: the browser loads no other page. */
+export const Form = ({
+  onSubmit,
+  ...props
+}: ComponentProps<'form'> & { readonly onSubmit: () => void }): JSX.Element => {
+  const submit = (event: Event): void => {
+    event.preventDefault()
+    onSubmit()
+  }
+  return <form {...props} onSubmit={submit} />
 }

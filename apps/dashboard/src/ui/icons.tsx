@@ -26,7 +26,6 @@ const PATHS = {
   branch: 'M4.5 2v9M4.5 11a1.7 1.7 0 1 0 .01 0M11.5 2.6a1.7 1.7 0 1 0 .01 0M11.5 6c0 3-7 2-7 5',
   run: 'M4.5 2.5v11l9-5.5z',
   open: 'M6 4l4 4-4 4',
-  close: 'M4 4l8 8M12 4l-8 8',
 } as const
 
 export type IconName = keyof typeof PATHS

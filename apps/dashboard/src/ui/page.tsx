@@ -1,8 +1,8 @@
 import { isDbClusterError } from '@dbcluster/client'
-import type { ComponentChildren, JSX } from 'preact'
+import type { ComponentChildren, FunctionComponent, JSX } from 'preact'
 import { useEffect } from 'preact/hooks'
 import { asSentence } from '../format.js'
-import type { Resource } from '../hooks.js'
+import { type Resource, useResource } from '../hooks.js'
 import { Icon } from './icons.js'
 
 interface Titled {
@@ -142,3 +142,14 @@ export const SilentNodes = ({ nodes }: { readonly nodes: readonly string[] }): J
       {nodes.length === 1 ? 'it' : 'them'} out.
     </Notice>
   )
+
+/** A view whose code the first one does not need. A server that was upgraded no longer has that code. */
+export const lazy =
+  <P extends object>(load: () => Promise<FunctionComponent<P>>) =>
+  (props: P): JSX.Element => (
+    <Loaded resource={useResource(() => load().catch(notLoaded), [])}>{(View) => <View {...props} />}</Loaded>
+  )
+
+const notLoaded = (cause: unknown): never => {
+  throw new Error('This part of the dashboard could not be loaded. Load the page again.', { cause })
+}

@@ -61,13 +61,15 @@ interface PagerProps {
   readonly count: number
   /** Undefined while it is not known. */
   readonly total: number | undefined
-  readonly hasNext: boolean
+  /** @default whether `total` goes beyond this page */
+  readonly hasNext?: boolean
   readonly onPage: (page: number) => void
 }
 
 /** Where a page is in a list, and the ways to its neighbours. */
-export const Pager = ({ page, size, count, total, hasNext, onPage }: PagerProps): JSX.Element => {
+export const Pager = ({ page, size, count, total, hasNext: given, onPage }: PagerProps): JSX.Element => {
   const first = (page - 1) * size
+  const hasNext = given ?? page * size < (total ?? 0)
   return (
     <div class="pager">
       <span>

@@ -1,13 +1,13 @@
-import type { DatabaseSummary, JobStatus, Settings } from '@dbcluster/client'
+import type { DatabaseSummary, Settings } from '@dbcluster/client'
 import type { ComponentChildren, JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { formatBytes, formatTime, UNKNOWN } from '../../format.js'
 import { useResource } from '../../hooks.js'
 import { type DatabaseRef, databaseHref, pageIn } from '../../routes.js'
 import { type Session, useSession } from '../../session.js'
-import { FormDialog } from '../../ui/dialog.js'
+import { type DatabaseDialogProps, FormDialog, type Work } from '../../ui/dialog.js'
 import { Select, TextField } from '../../ui/fields.js'
-import { Age, Badge, DatabaseBadges, Progress } from '../../ui/figures.js'
+import { Age, Badge, DatabaseBadges } from '../../ui/figures.js'
 import { Icon } from '../../ui/icons.js'
 import { firstLabels, LabelsField } from '../../ui/labels-field.js'
 import { Empty, Loaded } from '../../ui/page.js'
@@ -89,7 +89,6 @@ export const Branches = ({ of, query }: { readonly of: DatabaseRef; readonly que
                   size={PAGE_SIZE}
                   count={rows.length}
                   total={total}
-                  hasNext={page * PAGE_SIZE < total}
                   onPage={(next) => location.assign(databaseHref(of, 'branches', { page: next }))}
                 />
               </>
@@ -155,11 +154,9 @@ const LIFETIMES = [
   ['720', 'After 30 days'],
 ] as const
 
-interface BranchProps {
-  readonly of: DatabaseRef
+interface BranchProps extends DatabaseDialogProps {
   /** A position of the history. @default the present state */
   readonly before?: string
-  readonly onClose: () => void
   /** More about the position. */
   readonly children?: ComponentChildren
 }
@@ -170,28 +167,20 @@ export const BranchDialog = ({ of, before, onClose, children }: BranchProps): JS
   const [typed, setTyped] = useState(`${of.database}-branch`)
   const [labels, setLabels] = useState('')
   const [hours, setHours] = useState<string>('')
-  const [status, setStatus] = useState<JobStatus | undefined>(undefined)
-  const create = async (): Promise<void> => {
+  const create: Work = async (_, onProgress) => {
     const name = typed.trim()
     const expiresAt = hours === '' ? undefined : new Date((await session.nowMs()) + Number(hours) * 3_600_000)
-    setStatus(undefined)
     const done = await (await open(session, of)).branch(name, {
       before,
       expiresAt,
       labels: firstLabels(labels),
-      onProgress: setStatus,
+      onProgress,
     })
     toastReached(`${name} is created`, done)
     location.assign(databaseHref({ ...of, database: name }))
   }
   return (
-    <FormDialog
-      title={`Create a branch of ${of.database}`}
-      verb="Create"
-      work={create}
-      onClose={onClose}
-      progress={<Progress of={status} />}
-    >
+    <FormDialog title={`Create a branch of ${of.database}`} verb="Create" work={create} onClose={onClose} isJob>
       {children}
       <p>
         The branch begins with what {of.database} {before === undefined ? 'holds now' : `held just before ${before}`}. A

@@ -2,9 +2,8 @@ import type { TokenInfo } from '@dbcluster/client'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { formatTime } from '../../format.js'
-import type { DatabaseRef } from '../../routes.js'
 import { useSession } from '../../session.js'
-import { CloseButton, Dialog, FormDialog } from '../../ui/dialog.js'
+import { CloseButton, type DatabaseDialogProps, Dialog, FormDialog } from '../../ui/dialog.js'
 import { Checkbox, Select, Snippet, TextField } from '../../ui/fields.js'
 
 const SCOPES = [
@@ -22,13 +21,7 @@ const LIFETIMES = [
 ] as const
 
 /** Makes a short-lived token for one database, and shows it once. */
-export const TokenDialog = ({
-  of,
-  onClose,
-}: {
-  readonly of: DatabaseRef
-  readonly onClose: () => void
-}): JSX.Element => {
+export const TokenDialog = ({ of, onClose }: DatabaseDialogProps): JSX.Element => {
   const session = useSession()
   const [scope, setScope] = useState<'read' | 'write'>('read')
   const [seconds, setSeconds] = useState<string>('900')

@@ -1,12 +1,12 @@
 import { type DatabaseStatusResult, isDbClusterError } from '@dbcluster/client'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import { LIVE_MS, useAction, useModule, useResource } from '../../hooks.js'
-import { type DatabaseRef, databaseHref, hrefOf, type Route, TABS, type Tab } from '../../routes.js'
+import { LIVE_MS, useAction, useResource } from '../../hooks.js'
+import { databaseHref, hrefOf, type Route, TABS, type Tab } from '../../routes.js'
 import { useSession } from '../../session.js'
 import { DatabaseBadges } from '../../ui/figures.js'
 import { Icon } from '../../ui/icons.js'
-import { Empty, Failure, Loaded, Page } from '../../ui/page.js'
+import { Empty, Failure, Loaded, lazy, Page } from '../../ui/page.js'
 import { Keys } from '../keys.js'
 import { About } from './about.js'
 import { Backups } from './backups.js'
@@ -131,6 +131,4 @@ const TabView = ({
   return route.tab === 'queries' ? <Queries of={of} query={route.query} /> : <About of={of} status={status} />
 }
 
-const SqlView = ({ of }: { readonly of: DatabaseRef }): JSX.Element => (
-  <Loaded resource={useModule(() => import('./sql/sql.js'))}>{({ Sql }) => <Sql of={of} />}</Loaded>
-)
+const SqlView = lazy(async () => (await import('./sql/sql.js')).Sql)

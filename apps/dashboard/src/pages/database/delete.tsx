@@ -2,19 +2,16 @@ import type { JobStatus } from '@dbcluster/client'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { useResource } from '../../hooks.js'
-import { type DatabaseRef, hrefOf } from '../../routes.js'
+import { hrefOf } from '../../routes.js'
 import { useSession } from '../../session.js'
-import { Dialog, FormDialog } from '../../ui/dialog.js'
+import { CloseButton, type DatabaseDialogProps, Dialog, FormDialog, type Work } from '../../ui/dialog.js'
 import { Checkbox } from '../../ui/fields.js'
-import { Progress } from '../../ui/figures.js'
 import { Notice } from '../../ui/page.js'
 import { toast } from '../../ui/toasts.js'
 
-interface DeleteProps {
-  readonly of: DatabaseRef
+interface DeleteProps extends DatabaseDialogProps {
   /** A database that is deleted already can only be erased. */
   readonly exists: boolean
-  readonly onClose: () => void
 }
 
 interface Report {
@@ -29,12 +26,11 @@ export const DeleteDialog = ({ of, exists, onClose }: DeleteProps): JSX.Element 
   const session = useSession()
   const [erases, setErases] = useState(!exists)
   const [withCopies, setWithCopies] = useState(false)
-  const [status, setStatus] = useState<JobStatus | undefined>(undefined)
   const [report, setReport] = useState<Report | undefined>(undefined)
   const { database } = of
   const outcome = `${database} is ${erases ? 'erased' : 'deleted'}`
   const leave = (): void => location.assign(hrefOf('databases'))
-  const run = async (): Promise<Report> => {
+  const run = async (onProgress: (status: JobStatus) => void): Promise<Report> => {
     const { databases } = session.client(of.app)
     if (!erases) {
       const { keys } = await databases.deleteAndListKeys(database)
@@ -43,14 +39,14 @@ export const DeleteDialog = ({ of, exists, onClose }: DeleteProps): JSX.Element 
       )
       return { erased: [], left }
     }
-    const options = { ...(withCopies && { withCopies }), onProgress: setStatus }
+    const options = { ...(withCopies && { withCopies }), onProgress }
     const { copies, notes, erasedCopies = [] } = await databases.erase(database, options)
     const kept = copies.map((copy) => `The ${copy.deleted ? 'deleted ' : ''}copy ${copy.database} still has its rows.`)
     // The notes name the nodes that are pending, and the backups of other networks.
     return { erased: erasedCopies, left: [...notes, ...kept] }
   }
-  const work = async (): Promise<void> => {
-    const done = await run()
+  const work: Work = async (_, onProgress) => {
+    const done = await run(onProgress)
     if (done.left.length + done.erased.length > 0) return setReport(done)
     toast(outcome)
     leave()
@@ -70,11 +66,7 @@ export const DeleteDialog = ({ of, exists, onClose }: DeleteProps): JSX.Element 
           </Notice>
         )}
         {report.erased.length > 0 && <p>Erased with it: {report.erased.join(', ')}.</p>}
-        <footer>
-          <button type="button" class="primary" onClick={leave}>
-            Done
-          </button>
-        </footer>
+        <CloseButton verb="Done" onClose={leave} />
       </Dialog>
     )
   const verb = erases ? 'Erase' : 'Delete'
@@ -84,7 +76,7 @@ export const DeleteDialog = ({ of, exists, onClose }: DeleteProps): JSX.Element 
       verb={verb}
       confirm={database}
       work={work}
-      progress={erases && <Progress of={status} />}
+      isJob={erases}
       onClose={onClose}
     >
       <p>

@@ -2,11 +2,9 @@ import type { ExportFormat, JobStatus } from '@dbcluster/client'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { useResource } from '../../hooks.js'
-import type { DatabaseRef } from '../../routes.js'
 import { useSession } from '../../session.js'
-import { FormDialog } from '../../ui/dialog.js'
+import { type DatabaseDialogProps, FormDialog, type Work } from '../../ui/dialog.js'
 import { Select } from '../../ui/fields.js'
-import { Progress } from '../../ui/figures.js'
 import { download } from './download.js'
 import { open } from './open.js'
 
@@ -17,21 +15,14 @@ const FORMATS = [
 ] as const
 
 /** Downloads a database as it is at one moment. */
-export const ExportDialog = ({
-  of,
-  onClose,
-}: {
-  readonly of: DatabaseRef
-  readonly onClose: () => void
-}): JSX.Element => {
+export const ExportDialog = ({ of, onClose }: DatabaseDialogProps): JSX.Element => {
   const session = useSession()
   const tables =
     useResource(async (given) => (await (await open(given, of)).schema({ peek: true })).tables, [of]).value ?? []
   const [format, setFormat] = useState<ExportFormat>('sqlite')
   const [chosen, setChosen] = useState<string | undefined>(undefined)
-  const [status, setStatus] = useState<JobStatus | undefined>(undefined)
   const table = chosen ?? tables[0]?.name ?? ''
-  const save = async (signal: AbortSignal): Promise<void> => {
+  const save: Work = async (signal, setStatus) => {
     let last: JobStatus | undefined
     const onProgress = (now: JobStatus): void => {
       last = now
@@ -55,14 +46,7 @@ export const ExportDialog = ({
     onClose()
   }
   return (
-    <FormDialog
-      title={`Export ${of.database}`}
-      verb="Download"
-      work={save}
-      canStop
-      onClose={onClose}
-      progress={<Progress of={status} />}
-    >
+    <FormDialog title={`Export ${of.database}`} verb="Download" work={save} canStop onClose={onClose} isJob>
       <Select
         label="Format"
         options={FORMATS.filter(([name]) => name !== 'csv' || tables.length > 0)}

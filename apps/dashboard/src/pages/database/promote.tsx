@@ -1,11 +1,9 @@
-import type { JobStatus } from '@dbcluster/client'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { type DatabaseRef, databaseHref } from '../../routes.js'
 import { useSession } from '../../session.js'
-import { FormDialog } from '../../ui/dialog.js'
+import { FormDialog, type Work } from '../../ui/dialog.js'
 import { Checkbox } from '../../ui/fields.js'
-import { Progress } from '../../ui/figures.js'
 import { open } from './open.js'
 import { toastReached } from './restore.js'
 import { SchemaDiff } from './schema-diff.js'
@@ -19,11 +17,9 @@ interface PromoteProps {
 /** Replaces a database with the present state of its branch. Then it opens the rows. */
 export const PromoteDialog = ({ branch, target, onClose }: PromoteProps): JSX.Element => {
   const session = useSession()
-  const [status, setStatus] = useState<JobStatus | undefined>(undefined)
   const [force, setForce] = useState(false)
-  const promote = async (): Promise<void> => {
-    setStatus(undefined)
-    const done = await (await open(session, branch)).promote(target.database, { force, onProgress: setStatus })
+  const promote: Work = async (_, onProgress) => {
+    const done = await (await open(session, branch)).promote(target.database, { force, onProgress })
     toastReached(`${target.database} holds the rows of ${branch.database}`, done)
     location.assign(databaseHref(target, 'rows'))
   }
@@ -34,7 +30,7 @@ export const PromoteDialog = ({ branch, target, onClose }: PromoteProps): JSX.El
       confirm={target.database}
       work={promote}
       onClose={onClose}
-      progress={<Progress of={status} />}
+      isJob
     >
       <p>
         What {branch.database} holds now takes the place of {target.database}. Nothing is merged. It keeps its limits

@@ -2,22 +2,19 @@ import type { JobStatus, RestoreOptions } from '@dbcluster/client'
 import type { ComponentChildren, JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { asSentence, formatCount, formatTime } from '../../format.js'
-import { type DatabaseRef, databaseHref } from '../../routes.js'
+import { databaseHref } from '../../routes.js'
 import { useSession } from '../../session.js'
-import { FormDialog } from '../../ui/dialog.js'
+import { type DatabaseDialogProps, FormDialog, type Work } from '../../ui/dialog.js'
 import { Checkbox, TextField } from '../../ui/fields.js'
-import { Progress } from '../../ui/figures.js'
 import { toast } from '../../ui/toasts.js'
 
-interface RestoreProps {
-  readonly of: DatabaseRef
+interface RestoreProps extends DatabaseDialogProps {
   readonly exists: boolean
   readonly title: string
   /** Undefined while the user has not chosen one. */
   readonly moment: Pick<RestoreOptions, 'at' | 'before'> | undefined
   /** The moment in words that follow "The state". */
   readonly state: string
-  readonly onClose: () => void
   /** More about the moment. */
   readonly children?: ComponentChildren
 }
@@ -27,11 +24,9 @@ export const RestoreDialog = ({ of, exists, title, moment, state, onClose, child
   const session = useSession()
   const [typed, setTyped] = useState(exists ? `${of.database}-restored` : of.database)
   const [replace, setReplace] = useState(false)
-  const [status, setStatus] = useState<JobStatus | undefined>(undefined)
-  const restore = async (): Promise<void> => {
+  const restore: Work = async (_, onProgress) => {
     const as = replace ? of.database : typed.trim()
-    setStatus(undefined)
-    const options = { as, ...moment, replace, onProgress: setStatus }
+    const options = { as, ...moment, replace, onProgress }
     const done = await session.client(of.app).backups.restore(of.database, options)
     toastReached(`Restored ${formatCount(done.tables ?? 0, 'table')} with ${formatCount(done.rows ?? 0, 'row')}`, done)
     location.assign(databaseHref({ ...of, database: as }, 'rows'))
@@ -44,7 +39,7 @@ export const RestoreDialog = ({ of, exists, title, moment, state, onClose, child
       isReady={moment !== undefined}
       work={restore}
       onClose={onClose}
-      progress={<Progress of={status} />}
+      isJob
     >
       {children}
       <p>

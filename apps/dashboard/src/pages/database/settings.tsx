@@ -13,7 +13,7 @@ import { useState } from 'preact/hooks'
 import { formatTime, UNKNOWN } from '../../format.js'
 import type { DatabaseRef } from '../../routes.js'
 import { useSession } from '../../session.js'
-import { FormDialog } from '../../ui/dialog.js'
+import { type DatabaseDialogProps, FormDialog } from '../../ui/dialog.js'
 import { Checkbox, TextField } from '../../ui/fields.js'
 import { Stats } from '../../ui/figures.js'
 import { LabelsField, readLabels } from '../../ui/labels-field.js'
@@ -105,11 +105,9 @@ const formOf = (settings: Settings): Form => ({
     .join('\n'),
 })
 
-interface SettingsDialogProps {
-  readonly of: DatabaseRef
+interface SettingsDialogProps extends DatabaseDialogProps {
   readonly settings: Settings
   readonly defaults: DefaultSettings | undefined
-  readonly onClose: () => void
 }
 
 const SettingsDialog = ({ of, settings, defaults, onClose }: SettingsDialogProps): JSX.Element => {

@@ -145,7 +145,6 @@ const List = ({ query, hrefWith, mayCreate }: ListProps): JSX.Element => {
           size={PAGE_SIZE}
           count={databases.length}
           total={total}
-          hasNext={page * PAGE_SIZE < total}
           onPage={(next) => location.assign(hrefWith({ page: next }))}
         />
       </>

@@ -1,13 +1,12 @@
-import type { ImportResult, ImportSettings, JobStatus } from '@dbcluster/client'
+import type { ImportResult, ImportSettings } from '@dbcluster/client'
 import { importSettingsOf, LIMITS, settingsOfFileName } from '@dbcluster/protocol/client'
 import type { JSX } from 'preact'
 import { useEffect, useId, useState } from 'preact/hooks'
 import { formatBytes, formatCount } from '../../format.js'
 import { databaseHref } from '../../routes.js'
 import { useSession } from '../../session.js'
-import { Dialog, FormDialog } from '../../ui/dialog.js'
+import { CloseButton, Dialog, FormDialog, type Work } from '../../ui/dialog.js'
 import { Checkbox, Select, TextField } from '../../ui/fields.js'
-import { Progress } from '../../ui/figures.js'
 import { toast } from '../../ui/toasts.js'
 import { useNameFields } from './new-database.js'
 
@@ -34,14 +33,12 @@ export const ImportDialog = ({
   useEffect(() => setFile(dropped), [dropped])
   const { name, fields, read } = useNameFields(nameFor(file))
   const [replace, setReplace] = useState(false)
-  const [status, setStatus] = useState<JobStatus | undefined>(undefined)
   const [isSent, setSent] = useState(false)
   const [settings, setSettings] = useState<ImportSettings>({})
   const [report, setReport] = useState<ReportProps | undefined>(undefined)
-  const send = async (signal: AbortSignal): Promise<void> => {
+  const send: Work = async (signal, onProgress) => {
     if (file === undefined) throw new Error('Choose a file first.')
     const ref = read()
-    setStatus(undefined)
     setSent(false)
     // The nodes change nothing before they have the end of the file. After that, they may finish whatever the page does.
     const stop = new AbortController()
@@ -54,7 +51,7 @@ export const ImportDialog = ({
     }
     const source = file.stream().pipeThrough(new TransformStream({ flush }))
     const ofText = { ...settingsOfFileName(file.name), ...importSettingsOf(settings) }
-    const options = { ...ofText, replace, bytes: file.size, signal: stop.signal, onProgress: setStatus }
+    const options = { ...ofText, replace, bytes: file.size, signal: stop.signal, onProgress }
     const result = await session.client(ref.app).databases.import(ref.database, source, options)
     const href = databaseHref(ref, 'rows')
     if (result.notes !== undefined || result.orphans !== undefined) return setReport({ result, href })
@@ -70,7 +67,7 @@ export const ImportDialog = ({
       work={send}
       canStop={!isSent}
       onClose={onClose}
-      progress={<Progress of={status} />}
+      isJob
     >
       <div class="field file">
         <input
@@ -117,11 +114,7 @@ const Report = ({ result, href }: ReportProps): JSX.Element => {
           <li key={line}>{line}</li>
         ))}
       </ul>
-      <footer>
-        <button type="button" class="primary" onClick={open}>
-          Open the database
-        </button>
-      </footer>
+      <CloseButton verb="Open the database" onClose={open} />
     </Dialog>
   )
 }

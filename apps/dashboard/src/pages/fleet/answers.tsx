@@ -84,14 +84,7 @@ const Failures = ({ app, found: { failures, failed } }: Omit<AnswersProps, 'isRu
           ]}
         />
         {failures.length > FAILURES_PER_PAGE && (
-          <Pager
-            page={page}
-            size={FAILURES_PER_PAGE}
-            count={rows.length}
-            total={failures.length}
-            hasNext={page * FAILURES_PER_PAGE < failures.length}
-            onPage={setPage}
-          />
+          <Pager page={page} size={FAILURES_PER_PAGE} count={rows.length} total={failures.length} onPage={setPage} />
         )}
       </div>
       {failed > failures.length && (

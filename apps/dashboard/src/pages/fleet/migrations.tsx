@@ -6,7 +6,7 @@ import { formatCount, formatNumber } from '../../format.js'
 import { LIVE_MS, useResource } from '../../hooks.js'
 import { hrefOf } from '../../routes.js'
 import { useSession } from '../../session.js'
-import { Checkbox, TextField } from '../../ui/fields.js'
+import { Checkbox, Form, TextField } from '../../ui/fields.js'
 import { Stats } from '../../ui/figures.js'
 import { Card, Empty, Loaded, Notice, Page } from '../../ui/page.js'
 import { filtersIn } from '../databases/search.js'
@@ -60,10 +60,6 @@ const SelectionForm = ({ of }: { readonly of: Selection }): JSX.Element => {
         copies: copies ? 1 : '',
       }),
     )
-  const submit = (event: Event): void => {
-    event.preventDefault()
-    apply(typed)
-  }
   const field = (name: 'app' | 'search' | 'template', label: string, placeholder = ''): JSX.Element => (
     <TextField
       label={label}
@@ -73,7 +69,7 @@ const SelectionForm = ({ of }: { readonly of: Selection }): JSX.Element => {
     />
   )
   return (
-    <form class="toolbar selection" aria-label="Selection" onSubmit={submit}>
+    <Form class="toolbar selection" aria-label="Selection" onSubmit={() => apply(typed)}>
       {operator && field('app', 'App')}
       {field('search', 'Databases', 'all, or tenant-* or plan=pro')}
       {field('template', 'Template', 'that of each sign-up')}
@@ -83,7 +79,7 @@ const SelectionForm = ({ of }: { readonly of: Selection }): JSX.Element => {
         value={of.copies}
         onChange={(copies) => apply({ ...typed, copies })}
       />
-    </form>
+    </Form>
   )
 }
 

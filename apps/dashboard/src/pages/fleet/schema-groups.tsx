@@ -120,14 +120,7 @@ const GroupCard = ({ app, group, onPage, onCompare }: GroupProps): JSX.Element =
         ]}
       />
       {count > NAMES_PER_PAGE && (
-        <Pager
-          page={page}
-          size={NAMES_PER_PAGE}
-          count={rows.length}
-          total={count}
-          hasNext={page * NAMES_PER_PAGE < count}
-          onPage={turnTo}
-        />
+        <Pager page={page} size={NAMES_PER_PAGE} count={rows.length} total={count} onPage={turnTo} />
       )}
     </section>
   )

@@ -2,7 +2,7 @@ import type { HistoryOptions } from '@dbcluster/client'
 import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import type { Query } from '../../../routes.js'
-import { TextField } from '../../../ui/fields.js'
+import { Form, TextField } from '../../../ui/fields.js'
 import { Failure } from '../../../ui/page.js'
 import { readTypedTime, toTypedTime } from './times.js'
 
@@ -59,10 +59,6 @@ export const RangeForm = (props: {
       setError(thrown)
     }
   }
-  const submit = (event: Event): void => {
-    event.preventDefault()
-    apply(read)
-  }
   const field = (name: keyof typeof typed, label: string, placeholder: string): JSX.Element => (
     <TextField
       label={label}
@@ -73,7 +69,7 @@ export const RangeForm = (props: {
   )
   return (
     <>
-      <form class="toolbar fill range" aria-label="Filter" onSubmit={submit}>
+      <Form class="toolbar fill range" aria-label="Filter" onSubmit={() => apply(read)}>
         {field('since', 'From', '2h, or date and time')}
         {field('until', 'To', 'now')}
         {field('rows', 'Rows changed, at least', 'any')}
@@ -83,7 +79,7 @@ export const RangeForm = (props: {
             Clear
           </button>
         )}
-      </form>
+      </Form>
       <Failure error={error} />
     </>
   )

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import type { Query } from '../../../routes.js'
-import { Select } from '../../../ui/fields.js'
+import { Form, Select } from '../../../ui/fields.js'
 import { type Selection, type TableInfo, TESTS } from './table-sql.js'
 
 /** One condition on the rows. */
@@ -23,12 +23,9 @@ export const Filter = ({
     setTest(selection.test)
     setValue(selection.text)
   }, [selection.column?.name, selection.test, selection.text])
-  const submit = (event: Event): void => {
-    event.preventDefault()
-    onChange({ column, test: test === 'contains' ? undefined : test, value })
-  }
+  const submit = (): void => onChange({ column, test: test === 'contains' ? undefined : test, value })
   return (
-    <form class="toolbar" aria-label="Filter" onSubmit={submit}>
+    <Form class="toolbar" aria-label="Filter" onSubmit={submit}>
       <Select
         label="Column"
         isBare
@@ -48,6 +45,6 @@ export const Filter = ({
         />
       )}
       <button type="submit">Filter</button>
-    </form>
+    </Form>
   )
 }

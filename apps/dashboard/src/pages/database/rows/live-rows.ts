@@ -1,6 +1,6 @@
 import { isDbClusterError, type SqlInputArgs, type SqlValue } from '@dbcluster/client'
 import { useCallback, useEffect, useState } from 'preact/hooks'
-import { LIVE_MS, type Resource } from '../../../hooks.js'
+import { LIVE_MS, type Resource, useEventCount } from '../../../hooks.js'
 import type { DatabaseRef } from '../../../routes.js'
 import { useSession } from '../../../session.js'
 import { open } from '../open.js'
@@ -16,7 +16,8 @@ export const useLiveRows = (
   { sql, args }: { readonly sql: string; readonly args: SqlInputArgs },
 ): Resource<Rows> => {
   const session = useSession()
-  const isVisible = useIsVisible()
+  useEventCount(() => document, 'visibilitychange')
+  const isVisible = !document.hidden
   const key = JSON.stringify([of, sql, args], (_, value) => (typeof value === 'bigint' ? `${value}n` : value))
   const [state, setState] = useState<{
     readonly key?: string
@@ -59,14 +60,4 @@ export const useLiveRows = (
 /** The page shows that its rows are no longer live. The first result of a new stream removes that notice. */
 const onRetry = (error: unknown): never => {
   throw error
-}
-
-const useIsVisible = (): boolean => {
-  const [isVisible, setIsVisible] = useState(!document.hidden)
-  useEffect(() => {
-    const onChange = (): void => setIsVisible(!document.hidden)
-    document.addEventListener('visibilitychange', onChange)
-    return () => document.removeEventListener('visibilitychange', onChange)
-  }, [])
-  return isVisible
 }

@@ -2,9 +2,9 @@ import type { SqlValue } from '@dbcluster/client'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { useResource } from '../../../hooks.js'
-import { type DatabaseRef, databaseHref } from '../../../routes.js'
+import { databaseHref } from '../../../routes.js'
 import { useSession } from '../../../session.js'
-import { CloseButton, Dialog, FormDialog } from '../../../ui/dialog.js'
+import { CloseButton, type DatabaseDialogProps, Dialog, FormDialog } from '../../../ui/dialog.js'
 import { Loaded } from '../../../ui/page.js'
 import { toast } from '../../../ui/toasts.js'
 import { open, openExisting } from '../open.js'
@@ -22,15 +22,13 @@ import {
 import { ValueField } from './value-field.js'
 import { writeRow } from './write-row.js'
 
-interface RowDialogProps {
-  readonly of: DatabaseRef
+interface RowDialogProps extends DatabaseDialogProps {
   readonly table: TableInfo
   /** Absent: a new row. */
   readonly rowKey: readonly SqlValue[] | undefined
   /** The column whose field gets the focus. @default the first */
   readonly focused?: string | undefined
   readonly onChanged: () => void
-  readonly onClose: () => void
 }
 
 /** Shows, changes, adds or deletes one row. */

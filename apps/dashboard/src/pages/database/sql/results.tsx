@@ -78,14 +78,7 @@ const Grid = ({ columns, rows }: { readonly columns: readonly string[]; readonly
         }))}
       />
       {rows.length > PAGE_SIZE && (
-        <Pager
-          page={page}
-          size={PAGE_SIZE}
-          count={shown.length}
-          total={rows.length}
-          hasNext={page * PAGE_SIZE < rows.length}
-          onPage={setPage}
-        />
+        <Pager page={page} size={PAGE_SIZE} count={shown.length} total={rows.length} onPage={setPage} />
       )}
     </>
   )
