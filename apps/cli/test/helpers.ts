@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { createLogger } from '@dbcluster/runtime'
-import { createDevCluster, type DevCluster, type DevClusterInit } from '../src/dev/cluster.js'
+import { DevCluster, type DevClusterInit } from '../src/dev/cluster.js'
 
 const STAND_IN = fileURLToPath(new URL('./fixtures/stand-in-node.mjs', import.meta.url))
 
@@ -30,15 +30,10 @@ export const createPlayground = () => {
     directory,
     said,
     cluster: (init: Partial<DevClusterInit> = {}): DevCluster => {
-      const cluster = createDevCluster({
-        directory,
-        nodes: undefined,
-        port: undefined,
-        sets: [],
-        env: process.env,
-        nodeProgram: STAND_IN,
-        ...init,
-      })({ logger: createLogger({ level: 'error' }), say, warn: say, onSpawned: () => undefined })
+      const cluster = new DevCluster(
+        { directory, sets: [], env: process.env, nodeProgram: STAND_IN, ...init },
+        { logger: createLogger({ level: 'error' }), say, warn: say, onSpawned: () => undefined },
+      )
       clusters.push(cluster)
       return cluster
     },

@@ -4,13 +4,14 @@ import { PassReport } from '../selection/pass-report.js'
 import { listed } from '../terminal/listed.js'
 import type { Screen } from '../terminal/screen.js'
 import { formatCount, formatInteger } from '../terminal/units.js'
-import type { CollectObserver, CollectOutcome, Pass } from './collect.js'
+import type { CollectOutcome, Pass } from './collect.js'
 import type { NewColumns } from './collected-file.js'
 
 const COLUMNS_HINT = 'name the columns in the query, in place of *, or migrate the other databases too'
 
 /** Prints what `db collect` does: a line for each pass that changed something, and all else on standard error. */
-export class CollectReport implements CollectObserver {
+export class CollectReport {
+  /** Runs before the first request if the file has no results yet. It may throw. */
   readonly onFirstRun: () => Promise<void>
   readonly #name: string
   readonly #stdout: Screen
@@ -28,6 +29,7 @@ export class CollectReport implements CollectObserver {
     this.#report = new PassReport(output.stderr)
   }
 
+  /** A page is stored. */
   onPage(page: ChangePage<unknown>): void {
     for (const { error } of page.changes) if (error?.hint !== undefined) this.#hints.set(error.code, error.hint)
     this.#report.progress(page)
@@ -56,6 +58,7 @@ export class CollectReport implements CollectObserver {
     this.#report.retry(error)
   }
 
+  /** A transaction of another program keeps bytes of a deleted database in the file. */
   onWipeDelayed(): void {
     if (!this.#hasReportedWipe) this.#report.say(`${this.#notWiped()}. Trying again`)
     this.#hasReportedWipe = true

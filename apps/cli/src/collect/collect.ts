@@ -1,7 +1,8 @@
-import type { ChangePage, Client } from '@dbcluster/client'
-import { type DbClusterError, isDbClusterError, type ListFilters } from '@dbcluster/protocol'
+import type { Client } from '@dbcluster/client'
+import { isDbClusterError, type ListFilters } from '@dbcluster/protocol'
 import { describeSelection } from '../selection/selector.js'
-import type { Failure, NewColumns } from './collected-file.js'
+import type { CollectReport } from './collect-report.js'
+import type { Failure } from './collected-file.js'
 import { type Destination, openDestination } from './destination.js'
 
 /** What to collect, and where. */
@@ -29,19 +30,6 @@ export interface Pass {
   readonly failures: readonly Failure[]
 }
 
-/** Receives what a run does. */
-export interface CollectObserver {
-  /** Runs before the first request if the file has no results yet. It may throw. */
-  onFirstRun(): Promise<void>
-  /** A page is stored. */
-  onPage(page: ChangePage<unknown>): void
-  onPass(pass: Pass): void
-  onNewColumns(change: NewColumns): void
-  onRetry(error: DbClusterError): void
-  /** A transaction of another program keeps bytes of a deleted database in the file. */
-  onWipeDelayed(): void
-}
-
 /** The state in which a run has left the file. */
 export interface CollectOutcome {
   /** Whether the file has the rows of all selected databases, as of the last pass. */
@@ -67,7 +55,7 @@ const WIPE_PAUSE_FACTOR = 9
 export const collect = async (
   databases: Pick<Client['databases'], 'changes'>,
   init: CollectInit,
-  observer: CollectObserver,
+  observer: CollectReport,
 ): Promise<CollectOutcome> => {
   const { path, app, filters, sql, table } = init
   const destination = openDestination(path, { app, selection: describeSelection(filters), sql: sql.trim(), table })
@@ -82,7 +70,7 @@ export const collect = async (
 class Run {
   readonly #destination: Destination
   readonly #init: CollectInit
-  readonly #observer: CollectObserver
+  readonly #observer: CollectReport
   #hasFile: boolean
   /** Whether a pass has ended, and nothing has shown since that the file is behind. */
   #isCurrent = false
@@ -90,7 +78,7 @@ class Run {
   #failed: ReadonlySet<string> = new Set()
   #nextWipeAtMs = 0
 
-  constructor(destination: Destination, init: CollectInit, observer: CollectObserver) {
+  constructor(destination: Destination, init: CollectInit, observer: CollectReport) {
     this.#destination = destination
     this.#init = init
     this.#observer = observer

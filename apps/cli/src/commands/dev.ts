@@ -7,7 +7,7 @@ import { createLogger, onShutdownSignals, writeFileAtomic } from '@dbcluster/run
 import type { Command } from 'commander'
 import type { Environment } from '../connection/choose-data-dir.js'
 import { serveDevDashboard } from '../dashboard/dev-dashboard.js'
-import { type ClusterFile, createDevCluster } from '../dev/cluster.js'
+import { type ClusterFile, DevCluster } from '../dev/cluster.js'
 import { DEMO_SETS, runDemo } from '../dev/demo.js'
 import { describeCluster, exampleScript } from '../dev/describe.js'
 import { NODES_MAX } from '../dev/make-plan.js'
@@ -100,7 +100,7 @@ const runDev = async (options: DevOptions, environment: Environment, nodeProgram
   const directory =
     options.dir === undefined ? mkdtempSync(join(tmpdir(), 'dbcluster-')) : resolve(environment.directory, options.dir)
   const keeper = await startKeeper(join(dirname(nodeProgram), 'keeper.js'), { directory, isTemporary })
-  const cluster = createDevCluster({
+  const init = {
     directory,
     nodes: options.nodes,
     defaultNodes: hasCommand ? 1 : undefined,
@@ -109,7 +109,8 @@ const runDev = async (options: DevOptions, environment: Environment, nodeProgram
     sets: [...(options.demo ? DEMO_SETS : []), ...options.set],
     env: process.env,
     nodeProgram,
-  })({ logger: createLogger({ level: 'warn' }), say, warn, onSpawned: keeper.add })
+  }
+  const cluster = new DevCluster(init, { logger: createLogger({ level: 'warn' }), say, warn, onSpawned: keeper.add })
 
   const stopping = new AbortController()
   const end = async (exitCode: number, { atOnce = false, keepsLogs = false } = {}): Promise<void> => {

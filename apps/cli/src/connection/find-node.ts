@@ -12,7 +12,7 @@ export const labelsFrom = (nodes: readonly NodeStatus[]): LabelOf => {
 }
 
 /** Fetches the status of the network, and returns the labels of its nodes. */
-export const askForLabels = async (line: OperatorLine): Promise<LabelOf> =>
+export const askForLabels = async (line: Pick<OperatorLine, 'ask'>): Promise<LabelOf> =>
   labelsFrom((await line.ask({ op: 'networkStatus' })).nodes)
 
 /** Returns the command-line argument that identifies a node: its name if the name is unique, and otherwise its peer id. */

@@ -60,23 +60,8 @@ interface RunningNode extends NodeAnnouncement {
   readonly config_file: string
 }
 
-/** Nodes as processes of this machine. */
-export interface DevCluster {
-  /** Starts all processes and waits until the cluster can create a database. @throws DbClusterError */
-  start(): Promise<ClusterFile>
-  /** Ends all nodes, also those that a user restarted by hand in its directories. Idempotent. @param graceMs then they are killed */
-  stop(graceMs?: number): Promise<void>
-  /** Kills all processes at once. */
-  kill(): Promise<void>
-}
-
-/** A development cluster in a directory. It continues the cluster of an earlier run there. */
-export const createDevCluster =
-  (init: DevClusterInit) =>
-  (components: DevClusterComponents): DevCluster =>
-    new ProcessCluster(init, components)
-
-class ProcessCluster implements DevCluster {
+/** A development cluster in a directory, whose nodes are processes of this machine. It continues the cluster of an earlier run there. */
+export class DevCluster {
   readonly #init: DevClusterInit
   readonly #components: DevClusterComponents
   readonly #files: ReturnType<typeof clusterFiles>
@@ -94,16 +79,19 @@ class ProcessCluster implements DevCluster {
     this.#files = clusterFiles(init.directory)
   }
 
+  /** Starts all processes and waits until the cluster can create a database. @throws DbClusterError */
   start(): Promise<ClusterFile> {
     this.#starting ??= this.#start()
     return this.#starting
   }
 
+  /** Ends all nodes, also those that a user restarted by hand in its directories. Idempotent. @param graceMs then they are killed */
   stop(graceMs = NODE_GRACE_MS): Promise<void> {
     this.#stopped ??= this.#end(graceMs)
     return this.#stopped
   }
 
+  /** Kills all processes at once. */
   kill(): Promise<void> {
     return this.#end(0)
   }

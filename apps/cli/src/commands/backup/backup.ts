@@ -3,6 +3,7 @@ import {
   type BackupSummary,
   DbClusterError,
   type OperationResults,
+  type TransferStatus,
   toDbClusterError,
 } from '@dbcluster/protocol'
 import type { Command } from 'commander'
@@ -200,23 +201,13 @@ const backUpAll = async (line: BackupLine, databases: readonly NamedDatabase[]):
 
 const backUp = async (line: BackupLine, { name, app, database }: NamedDatabase): Promise<void> => {
   const progress = new ProgressLine(process.stderr)
-  try {
-    const { is_new, backup } = await followJob(
-      { op: 'backup', database },
-      {
-        ask: line.ask,
-        app,
-        onProgress: ({ phase, bytes }) =>
-          progress.show(`${name}: ${phase}${bytes === null ? '' : ` ${formatBytes(bytes)}`}`),
-      },
-    )
-    progress.clear()
-    const what =
-      is_new === true
-        ? `${formatBytes(backup?.stored_bytes ?? 0)} stored`
-        : `unchanged since the backup of ${backup?.taken_at}`
-    process.stdout.write(`${name}: ${what}\n`)
-  } finally {
-    progress.clear()
-  }
+  const onProgress = ({ phase, bytes }: TransferStatus): void =>
+    progress.show(`${name}: ${phase}${bytes === null ? '' : ` ${formatBytes(bytes)}`}`)
+  const job = followJob({ op: 'backup', database }, { ask: line.ask, app, onProgress })
+  const { is_new, backup } = await job.finally(() => progress.clear())
+  const what =
+    is_new === true
+      ? `${formatBytes(backup?.stored_bytes ?? 0)} stored`
+      : `unchanged since the backup of ${backup?.taken_at}`
+  process.stdout.write(`${name}: ${what}\n`)
 }

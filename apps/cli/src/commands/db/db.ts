@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import type { ProcessInit } from '../../connection/key-connection.js'
+import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
 import { withOperatorLine } from '../../connection/operator-line.js'
 import { integerOption, nodeOption } from '../../terminal/options.js'
 import { addBehindCommand } from './behind.js'
@@ -22,10 +22,6 @@ import { addShellCommand } from './shell.js'
 import { addStatusCommands } from './status.js'
 import { addUsageCommand } from './usage.js'
 import { addWatchCommand } from './watch.js'
-
-interface DataOption {
-  readonly dataDir?: string
-}
 
 /** `dbcluster db`: works with databases, and manages them for operators. */
 export const addDbCommand = (program: Command, environment: ProcessInit): void => {
@@ -55,7 +51,7 @@ export const addDbCommand = (program: Command, environment: ProcessInit): void =
     .argument('<name>', 'app and name of the database, such as myapp_users')
     .argument('<replicas>', 'new number of replicas', integerOption(1, 15))
     .addOption(nodeOption())
-    .action((name: string, replicationFactor: number, { dataDir }: DataOption) =>
+    .action((name: string, replicationFactor: number, { dataDir }: ConnectionOptions) =>
       withOperatorLine({ ...environment, dataDir }, async (line) => {
         const { app, database } = await line.findName(name)
         await line.ask({ op: 'setReplication', database, replicationFactor }, app)

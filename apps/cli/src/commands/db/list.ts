@@ -8,7 +8,7 @@ import {
   type ListRequest,
 } from '@dbcluster/protocol'
 import { type Command, Option } from 'commander'
-import { type LabelOf, labelsFrom } from '../../connection/find-node.js'
+import { askForLabels, type LabelOf } from '../../connection/find-node.js'
 import { type AskNetwork, type JsonOptions, type ProcessInit, withNetwork } from '../../connection/key-connection.js'
 import { fetchPages, PAGE_SIZE } from '../../connection/list-pages.js'
 import { namesInMap, noteCopies } from '../../selection/left-out-copies.js'
@@ -70,7 +70,7 @@ export const addListCommand = (db: Command, environment: ProcessInit): void => {
         const inventory = await fetchList(ask, options)
         await noteCopies(filtersOf(options), namesInMap(ask, options.url !== undefined))
         if (options.json === true) return void process.stdout.write(`${JSON.stringify(inventory, undefined, 2)}\n`)
-        const labelOf = labelsFrom((await ask<'networkStatus'>({ op: 'networkStatus' })).nodes)
+        const labelOf = await askForLabels({ ask })
         process.stdout.write(`${describeInventory(inventory, { labelOf, nowMs: Date.now() })}\n`)
         if (inventory.next_cursor) process.stderr.write(`There are more: add --cursor ${inventory.next_cursor}\n`)
       }),

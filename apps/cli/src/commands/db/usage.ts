@@ -1,13 +1,8 @@
 import { STATEMENT_SORTS, type StatementSort, type StatementUsage, type UsageResult } from '@dbcluster/protocol'
 import { type Command, Option } from 'commander'
-import { labelsFrom } from '../../connection/find-node.js'
-import {
-  type AskNetwork,
-  type ConnectionOptions,
-  type ProcessInit,
-  withNetwork,
-} from '../../connection/key-connection.js'
-import { withOperatorLine } from '../../connection/operator-line.js'
+import { withBackups } from '../../connection/backup-line.js'
+import { askForLabels } from '../../connection/find-node.js'
+import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
 import { APP_KEY, gatewayOption, nodeOption } from '../../terminal/options.js'
 import { table } from '../../terminal/table.js'
 import { cutTo, withoutControls } from '../../terminal/text-width.js'
@@ -36,29 +31,20 @@ export const addUsageCommand = (db: Command, environment: ProcessInit): void => 
     )
     .option('--plans', 'also show the plan of each statement')
     .option('--json', 'as JSON')
-    .action((name: string, { dataDir, url, sort, plans, json }: UsageOptions) => {
-      const operation = { op: 'usage', ...(sort && { sort }) } as const
-      const print = async (ask: AskNetwork, usage: UsageResult): Promise<void> => {
+    .action((name: string, { dataDir, url, sort, plans, json }: UsageOptions) =>
+      withBackups({ ...environment, dataDir, url, needs: APP_KEY }, async (line) => {
+        const { app, database } = await line.findName(name)
+        const usage = await line.ask<'usage'>({ op: 'usage', ...(sort && { sort }), database }, app)
         if (json === true) return void process.stdout.write(`${JSON.stringify(usage, undefined, 2)}\n`)
         process.stdout.write(
           `${describeUsage(name, usage, process.stdout.isTTY ? process.stdout.columns : undefined)}\n`,
         )
         if (plans === true) process.stdout.write(usage.statements.map(describePlan).join(''))
         if (usage.silent_nodes.length === 0) return
-        const labelOf = labelsFrom((await ask<'networkStatus'>({ op: 'networkStatus' })).nodes)
-        const silent = usage.silent_nodes.map(labelOf).join(', ')
+        const silent = usage.silent_nodes.map(await askForLabels(line)).join(', ')
         process.stdout.write(`\nThese nodes did not answer, so their counts are missing: ${silent}\n`)
-      }
-      if (url !== undefined) {
-        return withNetwork({ ...environment, dataDir, url, needs: APP_KEY }, async (ask) =>
-          print(ask, await ask<'usage'>({ ...operation, database: name })),
-        )
-      }
-      return withOperatorLine({ ...environment, dataDir }, async (line) => {
-        const { app, database } = await line.findName(name)
-        await print(line.ask, await line.ask<'usage'>({ ...operation, database }, app))
-      })
-    })
+      }),
+    )
 }
 
 /** Formats the usage counters and the statements of a database. If the terminal's `width` is given, statements are truncated to fit. */

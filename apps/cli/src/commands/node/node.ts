@@ -3,6 +3,7 @@ import { nodeLabel } from '@dbcluster/protocol'
 import type { Command } from 'commander'
 import type { Environment } from '../../connection/choose-data-dir.js'
 import { argumentFor, findNode } from '../../connection/find-node.js'
+import type { ConnectionOptions } from '../../connection/key-connection.js'
 import { type OperatorLine, withOperatorLine } from '../../connection/operator-line.js'
 import { describeNodes } from '../../terminal/describe-nodes.js'
 import { nodeOption } from '../../terminal/options.js'
@@ -15,10 +16,6 @@ const QUIET_LOOKS = 5
 
 const NODE_ARGUMENT = 'name of the node, or the beginning of its peer id'
 
-interface DataOption {
-  readonly dataDir?: string
-}
-
 /** `dbcluster node`: lets operators list, drain and remove the nodes of a network. */
 export const addNodeCommand = (program: Command, environment: Environment): void => {
   const node = program
@@ -30,7 +27,7 @@ export const addNodeCommand = (program: Command, environment: Environment): void
     .description('list the nodes of the network')
     .addOption(nodeOption())
     .option('--json', 'as JSON')
-    .action(({ dataDir, json }: DataOption & { readonly json?: true }) =>
+    .action(({ dataDir, json }: ConnectionOptions & { readonly json?: true }) =>
       withOperatorLine({ ...environment, dataDir }, async (line) => {
         const status = await line.ask({ op: 'networkStatus' })
         process.stdout.write(`${json === true ? JSON.stringify(status, undefined, 2) : describeNodes(status)}\n`)
@@ -47,7 +44,7 @@ export const addNodeCommand = (program: Command, environment: Environment): void
     .action(
       (
         given: string | undefined,
-        { dataDir, ...options }: DataOption & { readonly undo?: true; readonly wait: boolean },
+        { dataDir, ...options }: ConnectionOptions & { readonly undo?: true; readonly wait: boolean },
       ) =>
         withOperatorLine({ ...environment, dataDir }, async (line) => {
           const { peerId, label, argument } = await find(line, given ?? line.peerId)
@@ -71,7 +68,7 @@ export const addNodeCommand = (program: Command, environment: Environment): void
     .description('remove a node that is down and will not come back')
     .argument('<node>', NODE_ARGUMENT)
     .addOption(nodeOption())
-    .action((given: string, { dataDir }: DataOption) =>
+    .action((given: string, { dataDir }: ConnectionOptions) =>
       withOperatorLine({ ...environment, dataDir }, async (line) => {
         const { peerId, label } = await find(line, given)
         const { members } = await line.ask({ op: 'forgetNode', peerId })
