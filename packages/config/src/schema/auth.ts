@@ -1,6 +1,6 @@
 import { LIMITS } from '@dbcluster/protocol'
 import { Type } from '@sinclair/typebox'
-import { duration, section } from './fields.js'
+import { duration, optionalText, section } from './fields.js'
 
 /** What a credential may do, least first. */
 export const SCOPES = ['read', 'write', 'admin'] as const
@@ -48,21 +48,14 @@ const JwtIssuerSchema = Type.Object(
       enum: ['EdDSA', 'ES256', 'RS256', 'HS256'],
       description: 'The algorithm of the tokens. Tokens with another algorithm are refused.',
     }),
-    key: Type.Optional(
-      Type.String({ minLength: 1, writeOnly: true, description: 'Public key (PEM) or, for HS256, the shared secret.' }),
-    ),
-    key_file: Type.Optional(Type.String({ minLength: 1, description: 'File that holds the key.' })),
-    jwks: Type.Optional(
-      Type.String({
-        minLength: 1,
-        description:
-          "The issuer's JSON Web Key Set: an https URL (http only to this machine) or a file. The node reads it again after 5m, and when a token names an unknown key, at most every 15s.",
-      }),
-    ),
-    issuer: Type.Optional(Type.String({ minLength: 1, description: 'Required `iss`. Default: any.' })),
-    audience: Type.Optional(
-      Type.String({ minLength: 1, description: 'Required `aud`. Default: tokens must have no `aud`.' }),
-    ),
+    key: optionalText({ writeOnly: true, description: 'Public key (PEM) or, for HS256, the shared secret.' }),
+    key_file: optionalText({ description: 'File that holds the key.' }),
+    jwks: optionalText({
+      description:
+        "The issuer's JSON Web Key Set: an https URL (http only to this machine) or a file. The node reads it again after 5m, and when a token names an unknown key, at most every 15s.",
+    }),
+    issuer: optionalText({ description: 'Required `iss`. Default: any.' }),
+    audience: optionalText({ description: 'Required `aud`. Default: tokens must have no `aud`.' }),
   },
   {
     additionalProperties: false,

@@ -3,7 +3,7 @@ import { type TProperties, type TSchema, Type } from '@sinclair/typebox'
 import type { Irregular } from '../../generated/operations.js'
 import type { Fields } from '../response/body.js'
 import { EVENTS_TYPE } from '../response/event-stream.js'
-import { pageFields, queryFields, resultList, writeResultFields } from '../response/results.js'
+import { pageFields, queryFields, statementFields, writeResultFields } from '../response/results.js'
 import { BYTES_TYPE, type EndpointInit } from './endpoint.js'
 
 const Value = Type.Unknown({
@@ -35,12 +35,6 @@ const typesOfRows = {
 
 /** One statement of a list, which may ask for types. */
 const StatementOutput = Type.Object({ ...WriteOutput.properties, ...Type.Partial(Type.Object(typesOfRows)).properties })
-
-const statementFields: typeof resultList = (results, format) =>
-  resultList(results, format).map((fields, at) => {
-    const result = results[at]
-    return result !== undefined && 'types' in result ? { types: result.types, reals: result.reals, ...fields } : fields
-  })
 
 const replayed = Type.Optional(
   Type.Literal(true, { description: 'an earlier request with this idempotency_key has applied the write' }),

@@ -54,8 +54,12 @@ export const writeResultFields = (result: WriteResult, format: Format): Fields =
 })
 
 /** Returns one object for each statement of a batch or transaction. */
-export const resultList = (results: readonly StatementResult[], format: Format): readonly Fields[] =>
-  results.map((result) => ('error' in result ? { error: result.error } : writeResultFields(result, format)))
+export const statementFields = (results: readonly StatementResult[], format: Format): readonly Fields[] =>
+  results.map((result) => {
+    if ('error' in result) return { error: result.error }
+    const fields = writeResultFields(result, format)
+    return 'types' in result ? { types: result.types, reals: result.reals, ...fields } : fields
+  })
 
 /** Serializes the fields of a successful response. The tagged format also has the field `meta`. */
 export const writeAnswer = (fields: Fields, meta: ResultMeta, format: Format): string =>

@@ -2,13 +2,14 @@ import { ENDPOINTS } from '../endpoints/all.js'
 import type { EndpointSpec } from '../endpoints/endpoint.js'
 import { FILE_ENDPOINTS } from '../endpoints/files.js'
 import { LIBSQL_SPECS } from '../libsql/specs.js'
-import { createPage, escapeHtml, type Page } from './page.js'
+import type { HttpResponse } from '../request/request.js'
+import { createPage, escapeHtml } from './page.js'
 
 /** A page that lists the endpoints. */
-export const createDocs = (version: string): Page =>
-  createPage({
-    title: 'dbcluster HTTP API',
-    body: `<h1>HTTP API</h1>
+export const createDocs = (version: string): HttpResponse =>
+  createPage(
+    'dbcluster HTTP API',
+    `<h1>HTTP API</h1>
 <p class="dim">dbcluster ${escapeHtml(version)} · <a href="/">Dashboard</a> · <a href="/openapi.json">OpenAPI description</a></p>
 <section><p>Every endpoint needs an API key or a JWT, as <code>X-API-Key: …</code> or <code>Authorization: Bearer …</code>.</p>
 <pre>curl http://127.0.0.1:8080/v1/database/query -H "X-API-Key: $KEY" -H 'Content-Type: application/json' \\
@@ -18,7 +19,7 @@ ${[...ENDPOINTS, ...FILE_ENDPOINTS, ...LIBSQL_SPECS].map(entry).join('\n')}
 </dl></section>
 <p>Without a key: <a href="/healthz">/healthz</a>, <a href="/readyz">/readyz</a>, <a href="/metrics">/metrics</a>.
 Errors: <code>{"error":{"code","message","hint","request_id"}}</code>.</p>`,
-  })
+  )
 
 const entry = ({ method, path, input, summary }: EndpointSpec): string => {
   const required = new Set<string>(input.required)

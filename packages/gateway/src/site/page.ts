@@ -1,20 +1,11 @@
 import { createHash } from 'node:crypto'
+import type { HttpResponse } from '../request/request.js'
 
-/** The content of a page. */
-export interface PageInit {
-  readonly title: string
-  /** HTML. The caller must escape untrusted text with {@link escapeHtml}. */
-  readonly body: string
-}
-
-/** A page and the headers that it is served with. */
-export interface Page {
-  readonly html: string
-  readonly headers: Readonly<Record<string, string>>
-}
-
-/** Creates a page whose security policy forbids scripts, external resources and forms. */
-export const createPage = ({ title, body }: PageInit): Page => {
+/**
+ * Creates a page whose security policy forbids scripts, external resources and forms.
+ * @param body HTML. The caller must escape untrusted text with {@link escapeHtml}.
+ */
+export const createPage = (title: string, body: string): HttpResponse => {
   const policy = [
     "default-src 'none'",
     `style-src '${hashOf(STYLE)}'`,
@@ -29,7 +20,8 @@ export const createPage = ({ title, body }: PageInit): Page => {
 ${body}
 </body></html>
 `
-  return { html, headers: { 'content-security-policy': policy.join('; ') } }
+  const headers = { 'content-type': 'text/html; charset=UTF-8', 'content-security-policy': policy.join('; ') }
+  return { status: 200, headers, body: html }
 }
 
 /** Makes text safe between tags and in quoted attributes. */

@@ -7,7 +7,6 @@ import { writeBody } from '../response/body.js'
 import { createDashboard } from './dashboard.js'
 import { createDocs } from './docs.js'
 import { createOpenApi } from './openapi.js'
-import type { Page } from './page.js'
 
 /** Collaborators of the public routes. */
 export interface SiteComponents {
@@ -20,7 +19,7 @@ export interface SiteComponents {
 /** Creates the routes that need no credential: dashboard, health, readiness, metrics and API documentation. */
 export const createSite = ({ transport, metrics, config, whyCutOff }: SiteComponents): readonly Route[] => {
   let openApi: HttpResponse | undefined
-  const docs = pageResponse(createDocs(config.version))
+  const docs = createDocs(config.version)
   const pages: Readonly<Record<string, (request: HttpRequest) => HttpResponse | Promise<HttpResponse>>> = {
     '/healthz': () => json(writeBody({ status: 'ok' }, 'plain')),
     '/readyz': async ({ search }) => {
@@ -53,9 +52,3 @@ export const createSite = ({ transport, metrics, config, whyCutOff }: SiteCompon
 }
 
 const json = (body: string): HttpResponse => ({ status: 200, headers: { 'content-type': 'application/json' }, body })
-
-const pageResponse = ({ html, headers }: Page): HttpResponse => ({
-  status: 200,
-  headers: { 'content-type': 'text/html; charset=UTF-8', ...headers },
-  body: html,
-})
