@@ -7,6 +7,7 @@ import {
   type DatabaseRecord,
   decodeMessage,
   encodeMessage,
+  type Logger,
   SLEEPERS_PROTOCOL,
   SleeperRequestSchema,
   type SleeperShare,
@@ -40,13 +41,13 @@ export type Found = Outcome | boolean
 
 /** Reads many sleeping databases, each from a file of the node that holds it. DESIGN.md has the whole way. */
 export class Sleepers {
-  readonly #node: DatabaseComponents
+  readonly #node: DatabaseComponents & { readonly logger: Logger }
   readonly #files: StoppedFiles
   /** A feed visits the same records every second. */
   readonly #holders = new WeakMap<DatabaseRecord, readonly string[]>()
   readonly #requests = createChecker(SleeperRequestSchema)
 
-  constructor(node: DatabaseComponents) {
+  constructor(node: DatabaseComponents & { readonly logger: Logger }) {
     this.#node = node
     this.#files = new StoppedFiles(node)
   }
@@ -116,7 +117,12 @@ export class Sleepers {
     let [bytes, end] = [0, found.length]
     const count = await inOrder(open, budget, async (one, mayWait) => {
       if (!proven.has(one)) return 0
-      const read = async () => this.#files.read(one, { since: one.since, request: requestFor(one.record), deadline })
+      const read = async (): Promise<Outcome | undefined> => {
+        const answer = await this.#files.read(one, { since: one.since, request: requestFor(one.record), deadline })
+        if (typeof answer !== 'string') return answer
+        this.#node.logger.debug('A sleeping file was not read', { database: one.record.name, declined: answer })
+        return undefined
+      }
       const beganMs = performance.now()
       const outcome = await read().catch((error: unknown) => failureOf(error, share))
       if (yields) await pause(Math.min(YIELDING.pauseFactor * (performance.now() - beganMs), YIELDING.pauseMaxMs))

@@ -16,6 +16,14 @@ export interface Sleeper {
 }
 
 /**
+ * Why a sleeping file gives no result. The database then gets an ordinary read.
+ * - `damaged`: the file fails its checksum, and was not mended. `woken`: the replica has started during the read.
+ * - `lease`: the stop record is not that of the last stop, or the file lacks whole pages.
+ * - `unreadable`: the header cannot be read, or only rqlited can give the rows.
+ */
+export type SleeperDecline = 'damaged' | 'woken' | 'lease' | 'unreadable'
+
+/**
  * Reads the files of many sleeping replicas, each once. It keeps no file open, and needs no `LocalDatabase`.
  * A wake does not wait for such a read, but makes its result void.
  */
@@ -39,20 +47,20 @@ export class StoppedFiles {
 
   /**
    * Reads the position of a replica whose sleep is proven, and the rows of `request` if the data has changed.
-   * @returns undefined if the replica has woken, or if its file cannot be trusted
    * @throws DbClusterError as {@link readLongWay} does
    */
   async read(
     sleeper: Sleeper,
     { since, request, deadline }: { since: string; request: ReadRequest | undefined; deadline: Deadline },
-  ): Promise<ReadSince<JsonRows | RowsResult> | undefined> {
+  ): Promise<ReadSince<JsonRows | RowsResult> | SleeperDecline> {
     const { reader, coordinator } = this.#components
     const { record, stopped } = sleeper
     const { name } = record
-    if (!(await mayReadAsleep(this.#components, name))) return undefined
+    if (!(await mayReadAsleep(this.#components, name))) return 'damaged'
     const lease = await leaseOnStopped(this.#components, name, { stopped, untilMs: 0 })
-    const version = lease && this.#readVersion(sleeper)
-    if (lease === undefined || version === undefined) return undefined
+    if (lease === undefined) return 'lease'
+    const version = this.#readVersion(sleeper)
+    if (version === undefined) return 'unreadable'
     if (request === undefined) return { position: positionOf(record, version, stopped.run) }
     const isImmutable = !mayHaveCommitsInLog(stopped)
     const released = {
@@ -70,9 +78,8 @@ export class StoppedFiles {
     }).catch((error: unknown) => {
       if (!released.aborted) throw error
     })
-    return typeof answer === 'object' && !released.aborted
-      ? (answer.result as ReadSince<JsonRows | RowsResult>)
-      : undefined
+    if (answer === undefined || released.aborted) return 'woken'
+    return typeof answer === 'string' ? answer : (answer.result as ReadSince<JsonRows | RowsResult>)
   }
 
   #readVersion({ record, stopped }: Sleeper): number | undefined {
