@@ -59,7 +59,7 @@ test('queries share a run only if their database, arguments, level and position 
 
 test('the credentials of one database get only its share of the live queries of a node', async () => {
   const coordinator = { database: (name: string) => ({ name, decree: {} }) }
-  const components = { coordinator, planner, authenticator: {}, network: {} }
+  const components = { coordinator, planner, authenticator: { validForMs: () => Infinity }, network: {} }
   const live = new LiveQueries(components as never, {} as never, () => new Promise(() => undefined))
   const deadline = new Deadline(60_000)
   // A stream of this size counts 25 times. So 100 of them are a quarter of what a node holds.
