@@ -39,7 +39,7 @@ export const openBackups = async ({ node, backup }: NodeConfig, parts: Parts): P
       history: {
         logs,
         removedReplicas: shared.removedReplicas,
-        annotate: (name, entries) => query().annotate(name, entries),
+        annotate: (_, entries) => query().annotate(entries),
         sqliteVersion: binary.sqliteVersion ?? 'unknown',
         shipsLog: binary.shipsLog !== false,
         report: (peerId, payload, signal) =>

@@ -54,7 +54,7 @@ describe.each([true, false])('a failed transaction and two open ones, with forei
       await node.run({ op: 'interact', database, transaction, statements: [], end: 'commit' })
       versions.push(await version())
     }
-    records = await node.databases.annotate('app_users', node.entries)
+    records = await node.databases.annotate(node.entries)
   })
 
   test('a replay gets the commits, each with the version that it reached', async () => {

@@ -17,7 +17,8 @@ export class Deadline {
   #cancellation: Cancellation | undefined
   #error: DbClusterError | undefined
 
-  constructor(timeoutMs: number) {
+  /** @param signal cancels it */
+  constructor(timeoutMs: number, signal?: CancelSignal) {
     this.#timeoutMs = timeoutMs
     const timeOut = (): void =>
       this.#over(
@@ -27,6 +28,8 @@ export class Deadline {
         }),
       )
     this.#timer = setTimeout(timeOut, timeoutMs)
+    if (signal?.aborted === true) this.cancel()
+    signal?.addEventListener('abort', this.cancel, { once: true })
   }
 
   /** Why the deadline expired: `TIMEOUT` or `CANCELLED`. */

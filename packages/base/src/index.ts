@@ -9,6 +9,7 @@ export { type FileSeries, fetchFiles, readPiece, totalBytes, transferFailure } f
 export { KeyedLimit } from './keyed-limit.js'
 export { LruMap, type LruMapInit } from './lru-map.js'
 export { MachineLoad } from './machine-load.js'
+export { memoized } from './memoized.js'
 export { monotonicMs } from './monotonic-ms.js'
 export { CLOCK_TOLERANCE_MS, type ClockReading, NetworkClock, type NetworkTime } from './network-clock.js'
 export { BatchStream, fitsJson } from './process/batch-stream.js'

@@ -32,7 +32,6 @@ export class Connection {
   readonly #end: StatementSyncInstance
   readonly #statements: ExactStatements
   readonly #prepared = new LruMap<Prepared>(PREPARED_MAX)
-  #applicationId: StatementSyncInstance | undefined
   #schemaVersion: unknown
   /** Whether the transaction of {@link begin} has found that version. It cannot see another one. */
   #isSchemaChecked = false
@@ -78,33 +77,11 @@ export class Connection {
     this.#database.exec(`PRAGMA cache_size = ${-kibibytes}`)
   }
 
-  /** Clears the prepared statements if the schema has changed. */
-  refresh(): void {
-    if (this.#currentSchemaVersion() !== this.#schemaVersion) this.#reloadSchema()
-    this.#isSchemaChecked = true
-  }
-
-  /** Changes with each change of the schema. */
-  schemaVersion(): unknown {
-    return this.#currentSchemaVersion()
-  }
-
-  /** The number that `PRAGMA application_id` stores in the file's header. */
-  applicationId(): number {
-    this.#applicationId ??= this.#database.prepare('PRAGMA application_id')
-    return Number((this.#applicationId.get() as unknown as readonly unknown[])[0])
-  }
-
   /** Reads see the database as it is at the first of them, until {@link end}. */
   begin(): this {
     this.#begin.run()
     this.#isSchemaChecked = false
     return this
-  }
-
-  /** Whether {@link begin} has opened a transaction that has not ended. */
-  isInTransaction(): boolean {
-    return this.#database.isTransaction
   }
 
   /** Idempotent: some errors end the transaction, too. */

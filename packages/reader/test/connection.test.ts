@@ -221,7 +221,7 @@ describe('a connection to the file of a running rqlited', () => {
     maker.exec('PRAGMA journal_mode = WAL; PRAGMA application_id = 7')
     maker.close()
     const reader = new Connection({ path, run: '0', isImmutable: true }, 1_000)
-    expect(reader.applicationId()).toBe(7)
+    expect(reader.read({ sql: 'PRAGMA application_id', params: [] }, { rowsMax: 1, bytesMax: 100 }).rows).toBe('[[7]]')
     reader.close()
     expect(readdirSync(written.directory).filter((name) => name.startsWith('new'))).toHaveLength(1)
   })

@@ -26,7 +26,6 @@ test('a connection notices a change of the schema that comes while it reads the 
   try {
     written.write('CREATE TABLE t (a)')
     afterSchema = () => written.write('ALTER TABLE t RENAME a TO b')
-    connection.refresh()
     const { columns } = connection.read({ sql: 'SELECT * FROM t', params: [] }, { rowsMax: 10, bytesMax: 1_000 })
     expect(columns).toEqual(['b'])
   } finally {

@@ -48,11 +48,13 @@ export const readFailure = (thrown: unknown, deadline: Deadline): DbClusterError
 }
 
 /** Copies the error and sets `statementIndex`, the position of the failed statement in the caller's request. */
-export const atIndex = (error: DbClusterError, statementIndex: number): DbClusterError =>
-  withIndex(error, statementIndex)
+export const atIndex = (error: DbClusterError, statementIndex: number | undefined): DbClusterError => {
+  const { code, message, hint, details } = error
+  return new DbClusterError(code, message, { hint, details, cause: error, statementIndex })
+}
 
 /** A copy of the error without a statement index, for a request with a single statement. */
-export const withoutIndex = (error: DbClusterError): DbClusterError => withIndex(error, undefined)
+export const withoutIndex = (error: DbClusterError): DbClusterError => atIndex(error, undefined)
 
 /** Runs `work`, and adds the statement's index to any DbClusterError that it throws. */
 export const atStatement = <T>(index: number, work: () => T): T => {
@@ -61,11 +63,6 @@ export const atStatement = <T>(index: number, work: () => T): T => {
   } catch (error) {
     throw isDbClusterError(error) ? atIndex(error, index) : error
   }
-}
-
-const withIndex = (error: DbClusterError, statementIndex: number | undefined): DbClusterError => {
-  const { code, message, hint, details } = error
-  return new DbClusterError(code, message, { hint, details, cause: error, statementIndex })
 }
 
 const EXPLANATIONS: Readonly<Record<Marker, { readonly message: string; readonly hint: string }>> = {

@@ -74,9 +74,9 @@ export class LocalDatabases {
   /**
    * Converts Raft log entries into history records. Omits dry runs, which the node sent only to see their results and then rolled back.
    * Adds each write's outcome if this node knows it, waiting up to 1 s for a write still in flight. Repeated calls return the same outcomes.
-   * @param _name unused. Outcomes are looked up by write id, which is unique across all databases, including deleted ones
+   * Outcomes are looked up by write id, which is unique across all databases, including deleted ones.
    */
-  annotate(_name: string, entries: readonly LogEntry[]): Promise<readonly HistoryRecord[]> {
+  annotate(entries: readonly LogEntry[]): Promise<readonly HistoryRecord[]> {
     return this.#notebook.annotate(entries)
   }
 

@@ -17,7 +17,7 @@ import { checkNarrowStatements } from './narrow-statements.js'
 import { programOf } from './program.js'
 import { consistencyOf, isReadOperation, type ReadOperation } from './reads/answer-read.js'
 import { readLongWay } from './reads/long-way.js'
-import { fileInUse } from './reads/read.js'
+import { fileInUse, versionOfFile } from './reads/read.js'
 import { sizeLimitOf } from './restrictions.js'
 import { writeResult } from './results.js'
 import { Transactions } from './transactions/transactions.js'
@@ -113,12 +113,7 @@ export class Operations {
     const { reader, coordinator, replicas } = this.#components
     const { clusterId } = replicas.get(name) ?? coordinator.ownReplica(name).stopped ?? {}
     if (released.aborted || clusterId !== decree.clusterId) throw fileInUse('rqlited needs the file')
-    try {
-      // With a new object, the reader looks for new commits.
-      return reader.applicationId({ ...file })
-    } catch (error) {
-      throw fileInUse(String(error))
-    }
+    return versionOfFile(reader, { ...file })
   }
 
   #execution({ record, statements, deadline, principal }: DataRequest): Execution {
@@ -165,13 +160,7 @@ const write = async (execution: Execution, { operation, statements, principal }:
 }
 
 const withSizeLimit = async (execution: Execution, record: DatabaseRecord, limitBytes: number): Promise<Execution> => {
-  const { database, deadline } = execution
-  const readUsedBytes = async (): Promise<number> => {
-    try {
-      return Number((await readForWrite(execution, { sql: USED_BYTES, params: [] })).rows[0]?.[0])
-    } catch (error) {
-      throw readFailure(error, deadline)
-    }
-  }
-  return { sizeLimit: await database.size.limitOf(record, limitBytes, readUsedBytes), ...execution }
+  const readUsedBytes = async (): Promise<number> =>
+    Number((await ownReads(execution)({ sql: USED_BYTES, params: [] })).rows[0]?.[0])
+  return { sizeLimit: await execution.database.size.limitOf(record, limitBytes, readUsedBytes), ...execution }
 }

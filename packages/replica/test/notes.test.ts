@@ -192,7 +192,7 @@ describe('the history shows the caller, the statement as it was written, and its
 describe('trials', () => {
   const steps = ['UPDATE t SET n = 1', 'SELECT * FROM t', DUPLICATE, 'DELETE FROM t WHERE id = 1']
   const committed = [applied('UPDATE t SET n = 1', 3), applied('DELETE FROM t WHERE id = 1', 1)]
-  const kept = async () => (await node.databases.annotate('app_users', node.entries)).map(({ index }) => index)
+  const kept = async () => (await node.databases.annotate(node.entries)).map(({ index }) => index)
 
   test('of an open transaction are left out', async () => {
     await interact(node, steps)

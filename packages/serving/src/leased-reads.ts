@@ -66,9 +66,7 @@ export class LeasedReads {
     if (!needsBarrier(level) && !leases.isAvailable()) return this.#decline('lease')
     // A lease may have to wait for other nodes. A read of this consistency must not.
     if (level === 'none' && leases.current() === undefined) return this.#decline('lease')
-    const deadline = new Deadline(timeoutMs)
-    if (signal?.aborted === true) deadline.cancel()
-    signal?.addEventListener('abort', deadline.cancel, { once: true })
+    const deadline = new Deadline(timeoutMs, signal)
     try {
       const lease = await deadline.wait(needsBarrier(level) ? leases.proven() : leases.next())
       if (lease === undefined) return this.#decline('lease')

@@ -132,3 +132,9 @@ const restored = (value: SqlArgument, parameter: number): string => {
   if (typeof value === 'number') return `(?${parameter}*9e999)`
   return typeof value === 'string' ? `(unhex(?${parameter})||'')` : `unhex(?${parameter})`
 }
+
+/** The argument of each placeholder, by its offset. */
+export const valuesByOffset = (plan: StatementPlan, args: TypedArgs | undefined): ReadonlyMap<number, SqlValue> => {
+  const values = argumentValues(plan, args)
+  return new Map(plan.parameters.uses.map(({ start, parameter }) => [start, values[parameter - 1] ?? null]))
+}

@@ -7,17 +7,6 @@ import { applyEdits } from './syntax/edits.js'
 import { parse } from './syntax/parse.js'
 import { MAY_MIX, plainSubqueries, withoutAffinity } from './without-affinity.js'
 
-/** A read whose values arrive as SQLite holds them. */
-export interface ExactRead {
-  /** The wrapped statement, with the parameters of the original. */
-  readonly plan: StatementPlan
-  /**
-   * The original row behind a row of the wrapped statement, integers in it as numbers or bigints.
-   * @throws RangeError when the row has another shape than the wrapped statement gives
-   */
-  decodeRow(row: readonly unknown[]): SqlValue[]
-}
-
 /** SQLite's bound on columns (SQLITE_MAX_COLUMN). */
 export const COLUMNS_MAX = 2_000
 
@@ -35,7 +24,7 @@ export const wrapForExactValues = (
   plan: StatementPlan,
   columnCount: number,
   rowMaxBytes?: number,
-): ExactRead | undefined => {
+): StatementPlan | undefined => {
   if (plan.kind !== 'read' || plan.explain || columnCount < 1 || columnCount > COLUMNS_MAX) return undefined
   const columns = Array.from({ length: columnCount }, (_, at) => `c${at}`)
   const table = unusedName(plan.sql)
@@ -56,10 +45,7 @@ export const wrapForExactValues = (
     }
     return { start: start + shift, end: end + shift, parameter }
   })
-  return {
-    plan: { ...plan, sql, parameters: { ...plan.parameters, uses } },
-    decodeRow: (row) => decodeExactRows([row], columnCount).rows[0] as SqlValue[],
-  }
+  return { ...plan, sql, parameters: { ...plan.parameters, uses } }
 }
 
 /** Result columns that fail if the values of their row have more bytes together. @param values the expressions that they show */

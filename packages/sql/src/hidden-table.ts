@@ -1,8 +1,7 @@
-import { LIMITS } from '@dbcluster/protocol'
 import { APPLICATION_ID_TABLE } from './application-id.js'
 import { DRAWN_TABLE, POOL_TABLE } from './determinism/pool-tables.js'
 import { quoteIdentifier } from './identifier.js'
-import { type PlanLimits, planStatement, type StatementPlan } from './plan.js'
+import { planStatement, REWRITTEN_LIMITS, type StatementPlan } from './plan.js'
 import { pragmaOf } from './pragma-syntax.js'
 import { SEAL_TABLE } from './seal.js'
 import { applyEdits, around, type Edit, insertion } from './syntax/edits.js'
@@ -39,10 +38,7 @@ export const listsTables = ({ sql, kind, explain }: StatementPlan): boolean =>
  * A statement that does not find the node's own tables, which migration tools would try to drop. Each query over
  * the catalog gets one more condition: a subquery instead of `sqlite_schema` would have no rowid.
  */
-export const withoutHiddenTable = (
-  plan: StatementPlan,
-  limits: PlanLimits = { sqlMaxBytes: 4 * LIMITS.sqlBytes },
-): StatementPlan => {
+export const withoutHiddenTable = (plan: StatementPlan): StatementPlan => {
   if (!listsTables(plan)) return plan
   if (plan.verb === 'PRAGMA') {
     const { name, argument } = pragmaOf(plan.sql) ?? {}
@@ -64,7 +60,7 @@ export const withoutHiddenTable = (
     if (where === undefined) return [...replaced, insertion(tree.span(from).end, ` WHERE ${condition} `)]
     return [...replaced, ...around(tree.span(where), ` ${condition} AND(`, ')')]
   })
-  return edits.length === 0 ? plan : planStatement(applyEdits(plan.sql, edits), limits)
+  return edits.length === 0 ? plan : planStatement(applyEdits(plan.sql, edits), REWRITTEN_LIMITS)
 }
 
 const showsRow = ({ name, alias }: Pick<TableUse, 'name' | 'alias'>): string =>

@@ -84,6 +84,7 @@ export { isLongRewrite, type RewriteContext, rewriteForRqlited } from './long-re
 export { canonicalTables, isSystemTable, plannerWithin, schemaCheckOf, type TableKinds } from './narrow.js'
 export {
   planStatement,
+  REWRITTEN_LIMITS,
   type StatementKind,
   type StatementPlan,
 } from './plan.js'

@@ -1,7 +1,7 @@
 import { DbClusterError, hasLoneSurrogate, LIMITS } from '@dbcluster/protocol'
 import { pragmaStandIn } from './connection-pragmas.js'
 import { Cursor } from './cursor.js'
-import { checkDefinition, checkVacuum, type DefinitionVerb, isConditional, isFromQuery } from './definition.js'
+import { checkDefinition, checkVacuum, type DefinitionVerb, isFromQuery } from './definition.js'
 import { refuseForbiddenNames } from './forbidden-names.js'
 import { significantTokens } from './lexer.js'
 import { numberParameters, type StatementParameters } from './parameters.js'
@@ -44,8 +44,6 @@ export interface StatementPlan {
   readonly returning: boolean
   /** The table that is written, or the object that is created, altered or dropped; unquoted, without schema. */
   readonly target: string | undefined
-  /** `IF [NOT] EXISTS`. */
-  readonly conditional: boolean
   /**
    * Columns that INSERT, REPLACE or UPDATE gives values that are no literals and no parameters: expressions, or what a
    * SELECT gives. In lower case; `*` for columns that are not named.
@@ -109,7 +107,6 @@ export function* planning(sql: string, limits: PlanLimits): Steps<StatementPlan>
       insert !== undefined && !insert.isUpsert && insert.resolution !== 'ignore' && insert.kind !== 'select',
     returning: !explain && child(tree.root, 'returning') !== undefined,
     target: hasTarget ? tree.writtenName(tree.root) : undefined,
-    conditional: isConditional(tree),
     computed: kind === 'write' ? computedColumnsOf(tree) : [],
     recursive: kind !== 'read' && isRecursive(tree),
     parameters,
@@ -218,3 +215,6 @@ const refusedVerb = (cursor: Cursor): DbClusterError => {
           )
   }
 }
+
+/** The size limit of a rewritten statement. It exceeds the limit for a caller's SQL, because the rewrite may add values to each row of an `INSERT`. */
+export const REWRITTEN_LIMITS = { sqlMaxBytes: 4 * LIMITS.sqlBytes }

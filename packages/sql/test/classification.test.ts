@@ -38,14 +38,14 @@ describe('a plan', () => {
   })
 
   test.each([
-    ['INSERT INTO "my ""table"""(a) VALUES (1)', 'my "table"', false],
-    ['CREATE TABLE IF NOT EXISTS main.[a b](x)', 'a b', true],
-    ['DROP TABLE IF EXISTS `x``y`', 'x`y', true],
-    ['WITH x AS (SELECT 1) DELETE FROM Users', 'Users', false],
-    ['ALTER TABLE t ADD COLUMN x', 't', false],
-    ['SELECT * FROM t', undefined, false],
-  ])('of %s names its target', (sql, target, conditional) => {
-    expect(planStatement(sql)).toMatchObject({ target, conditional })
+    ['INSERT INTO "my ""table"""(a) VALUES (1)', 'my "table"'],
+    ['CREATE TABLE IF NOT EXISTS main.[a b](x)', 'a b'],
+    ['DROP TABLE IF EXISTS `x``y`', 'x`y'],
+    ['WITH x AS (SELECT 1) DELETE FROM Users', 'Users'],
+    ['ALTER TABLE t ADD COLUMN x', 't'],
+    ['SELECT * FROM t', undefined],
+  ])('of %s names its target', (sql, target) => {
+    expect(planStatement(sql)).toMatchObject({ target })
   })
 
   test.each([

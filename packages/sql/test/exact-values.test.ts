@@ -1,6 +1,6 @@
 import { asReal, type SqlArgs, type SqlValue } from '@dbcluster/protocol'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { bind, planStatement, withLiterals, wrapForExactValues } from '../src/index.js'
+import { bind, decodeExactRows, planStatement, withLiterals, wrapForExactValues } from '../src/index.js'
 import { type Rqlited, startRqlited } from './support/rqlited.js'
 import { asSent, type Judge, openJudge } from './support/sqlite.js'
 
@@ -38,12 +38,13 @@ afterAll(async () => {
 /** The rows of a read as they come out of rqlited, wrapped. */
 const exactRows = async (sql: string, args: SqlArgs = []): Promise<SqlValue[][]> => {
   const plan = planStatement(sql)
-  const exact = wrapForExactValues(plan, columnCount(sql, args))
+  const count = columnCount(sql, args)
+  const exact = wrapForExactValues(plan, count)
   if (exact === undefined) throw new Error('not wrapped')
-  const bound = bind(exact.plan, args)
+  const bound = bind(exact, args)
   const [result] = await rqlited.query([bound.sql, ...asSent(bound.params)])
   if (result?.error !== undefined) throw new Error(result.error)
-  return (result?.values ?? []).map((row) => exact.decodeRow(row))
+  return decodeExactRows(result?.values ?? [], count).rows as SqlValue[][]
 }
 
 const columnCount = (sql: string, args: SqlArgs): number => judge.rows(sql, args as SqlValue[])[0]?.length ?? 1
@@ -130,7 +131,7 @@ describe('a wrapped read gives what SQLite holds', () => {
 
   test('or an error, for a wrong count of columns', async () => {
     const exact = wrapForExactValues(planStatement('SELECT 1, 2'), 3)
-    const [result] = await rqlited.query(exact?.plan.sql)
+    const [result] = await rqlited.query(exact?.sql)
     expect(result?.error).toMatch(/has 2 values for 3 columns/)
   })
 })
@@ -172,8 +173,7 @@ describe('what cannot be wrapped is not', () => {
 })
 
 describe('a row of another shape', () => {
-  const exact = wrapForExactValues(planStatement('SELECT 1'), 1)
   test.each([[[]], [[1, 2]], [['a']], [[true]], [[null]]])('%j', (row) =>
-    expect(() => exact?.decodeRow(row)).toThrow(RangeError),
+    expect(() => decodeExactRows([row], 1)).toThrow(RangeError),
   )
 })

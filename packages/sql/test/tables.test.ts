@@ -5,13 +5,11 @@ import { withCode } from './support/with-code.js'
 describe('planCreateTable', () => {
   const planner = createSqlPlanner()
   test.each([
-    ['CREATE TABLE users (id INTEGER PRIMARY KEY)', 'users', false],
-    [' ; create table if not exists "a "" b"(x); -- c', 'a " b', true],
-    ['CREATE VIRTUAL TABLE found USING fts5(words)', 'found', false],
-    ['CREATE TABLE n AS SELECT 1 AS a', 'n', false],
-  ])('takes %s', (sql, target, conditional) =>
-    expect(planCreateTable(planner, sql)).toMatchObject({ target, conditional }),
-  )
+    ['CREATE TABLE users (id INTEGER PRIMARY KEY)', 'users'],
+    [' ; create table if not exists "a "" b"(x); -- c', 'a " b'],
+    ['CREATE VIRTUAL TABLE found USING fts5(words)', 'found'],
+    ['CREATE TABLE n AS SELECT 1 AS a', 'n'],
+  ])('takes %s', (sql, target) => expect(planCreateTable(planner, sql)).toMatchObject({ target }))
 
   test.each([
     ['CREATE TABLE a(x); CREATE TABLE b(x)', 'SQL_MULTIPLE_STATEMENTS'],
@@ -31,7 +29,7 @@ describe('dropTableStatement', () => {
     'drops %j',
     (table) => {
       const plan = planStatement(dropTableStatement(table))
-      expect(plan).toMatchObject({ verb: 'DROP TABLE', target: table, conditional: false })
+      expect(plan).toMatchObject({ verb: 'DROP TABLE', target: table })
     },
   )
 

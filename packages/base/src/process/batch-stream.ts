@@ -33,7 +33,7 @@ export class BatchStream<Out, In> {
   /** The batch arrives as a whole. @throws when it holds a value that V8 cannot clone, such as a function */
   send(batch: readonly Out[]): void {
     if (batch.length <= JSON_MESSAGES_MAX && fitsJson(batch)) this.#sendJson(JSON.stringify(batch))
-    else this.sendCloned(batch)
+    else this.#sendCloned(batch)
   }
 
   #sendJson(json: string): void {
@@ -45,7 +45,7 @@ export class BatchStream<Out, In> {
   }
 
   /** Sends the batch in V8's format. */
-  protected sendCloned(batch: readonly Out[]): void {
+  #sendCloned(batch: readonly Out[]): void {
     const body = serialize(batch)
     const head = Buffer.allocUnsafe(LENGTH_BYTES)
     head.writeUInt32LE(body.length)

@@ -13,7 +13,7 @@ import { majorityGone, type RequestContext } from '@dbcluster/replica'
 import type { AcrossComponents } from './components.js'
 import { inOrder } from './in-order.js'
 import { bytesOf, needsOwnTurn, type Outcome, timedOut } from './outcome.js'
-import type { Found } from './sleepers.js'
+import { type Found, sleepingHolders } from './sleepers.js'
 
 /** After this much, a page takes no further database. */
 const PAGE = { ms: 1_000, bytes: 4 * 1024 * 1024 } as const
@@ -110,7 +110,7 @@ const divide = ({ reserved, sleepers }: AcrossComponents, targets: readonly Targ
   const usable = sleepers.heardNodes()
   const [shares, others] = [new Map<string, number[]>(), [] as number[]]
   for (const [at, { record }] of targets.entries()) {
-    const holders = reserved.has(record.name) ? [] : sleepers.holdersOf(record).filter((peerId) => usable.has(peerId))
+    const holders = reserved.has(record.name) ? [] : sleepingHolders(record).filter((peerId) => usable.has(peerId))
     const peerId = holders[Number.parseInt(record.decree.clusterId.slice(0, 6), 16) % holders.length]
     if (peerId === undefined) others.push(at)
     else if (!shares.get(peerId)?.push(at)) shares.set(peerId, [at])

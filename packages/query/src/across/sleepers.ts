@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import { Deadline } from '@dbcluster/base'
+import { Deadline, memoized } from '@dbcluster/base'
 import { settingsOf } from '@dbcluster/metadata'
 import {
   type CancelSignal,
@@ -43,20 +43,11 @@ export type Found = Outcome | boolean
 export class Sleepers {
   readonly #node: DatabaseComponents & { readonly logger: Logger }
   readonly #files: StoppedFiles
-  /** A feed visits the same records every second. */
-  readonly #holders = new WeakMap<DatabaseRecord, readonly string[]>()
   readonly #requests = createChecker(SleeperRequestSchema)
 
   constructor(node: DatabaseComponents & { readonly logger: Logger }) {
     this.#node = node
     this.#files = new StoppedFiles(node)
-  }
-
-  /** The nodes that have stopped in the last run that a record knows. None if the database is awake or damaged. */
-  holdersOf(record: DatabaseRecord): readonly string[] {
-    const holders = this.#holders.get(record) ?? sleepingHolders(record)
-    this.#holders.set(record, holders)
-    return holders
   }
 
   /** This node, and the connected nodes that have not fallen silent. */
@@ -108,9 +99,7 @@ export class Sleepers {
       self: this.#node.network.peerId,
       ask: (peerId, questions) => this.#ask(peerId, questions, { timeoutMs: ANSWER_WITHIN_MS }),
     })
-    const deadline = new Deadline(share.beginMs + share.timeoutMs)
-    if (signal.aborted) deadline.cancel()
-    signal.addEventListener('abort', deadline.cancel, { once: true })
+    const deadline = new Deadline(share.beginMs + share.timeoutMs, signal)
     const requestFor = requestsOf(this.#node, share)
     const yields = share.yields || this.mustYield()
     const budget = { lanes: yields ? 1 : LANES, ms: share.beginMs, bytes: share.bytesMax }
@@ -143,7 +132,7 @@ export class Sleepers {
     const { coordinator, network } = this.#node
     const [record, stopped] = [coordinator.database(name), coordinator.certainStop(name)]
     if (record === undefined || stopped === undefined || stopped.clusterId !== clusterId) return undefined
-    return this.holdersOf(record).includes(network.peerId) ? { record, stopped } : undefined
+    return sleepingHolders(record).includes(network.peerId) ? { record, stopped } : undefined
   }
 
   /** @returns undefined after any failure, or when the node falls silent. The databases then get ordinary reads, which report their errors */
@@ -169,7 +158,11 @@ const hasMajority = (record: DatabaseRecord, nodes: ReadonlySet<string>): boolea
   return holders.filter((peerId) => nodes.has(peerId)).length > holders.length / 2
 }
 
-const sleepingHolders = (record: DatabaseRecord): readonly string[] => {
+/**
+ * The nodes that have stopped in the last run that a record knows. None if the database is awake or damaged.
+ * A feed visits the same records every second.
+ */
+export const sleepingHolders = memoized((record: DatabaseRecord): readonly string[] => {
   if (damageError(record) !== undefined) return []
   const states = holdersOf(record).flatMap((peerId) => {
     const state = record.replicas[peerId]?.value
@@ -179,7 +172,7 @@ const sleepingHolders = (record: DatabaseRecord): readonly string[] => {
   const stopped = states.filter(({ run, status }) => run === lastRun && status === 'stopped')
   // A node that has died still reports its replica as awake. With the others asleep, no majority is left in that run.
   return stopped.length >= holdersOf(record).length / 2 ? stopped.map(({ peerId }) => peerId) : []
-}
+})
 
 /** Any other failure, such as a large result, is left to an ordinary read with its higher limits. */
 const failureOf = (thrown: unknown, { timeoutMs }: SleeperShare): Outcome | undefined => {

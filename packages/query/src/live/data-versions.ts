@@ -2,14 +2,15 @@ import type { Deadline } from '@dbcluster/base'
 import { DATA_VERSION_PROTOCOL, decodeMessage, encodeMessage, LIMITS } from '@dbcluster/protocol'
 import {
   type Changes,
+  checkHeld,
   type DatabaseComponents,
-  fileInUse,
   type HeldLease,
   type LocalDatabase,
   type LocalDatabases,
   lineageKeyOf,
   notLeader,
   type ReadLease,
+  versionOfFile,
 } from '@dbcluster/replica'
 
 /** The polling interval without a standing lease, when no recall announces a write. That happens while a voter's node is unknown. */
@@ -79,14 +80,9 @@ export class DataVersions {
   }
 
   #versionOf(database: LocalDatabase, lease: Lease): number {
-    const { reader } = this.#components
-    if (lease.released.aborted) throw fileInUse('rqlited needs the file')
+    checkHeld(lease)
     const file = lease.role === 'asleep' ? lease.file : database.requireRunning().renewFile()
-    try {
-      return reader.applicationId(file)
-    } catch (error) {
-      throw fileInUse(String(error))
-    }
+    return versionOfFile(this.#components.reader, file)
   }
 }
 

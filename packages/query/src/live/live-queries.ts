@@ -108,9 +108,7 @@ export class LiveQueries {
   async handleVersion(incoming: { readonly payload: Uint8Array; readonly signal: CancelSignal }): Promise<Uint8Array> {
     const request = this.#versionChecker.check(decodeMessage(incoming.payload))
     if (this.#isClosed) throw streamStopped()
-    const deadline = new Deadline(LIMITS.streamWaitMs + LIMITS.queryTimeoutMs)
-    if (incoming.signal.aborted) deadline.cancel()
-    incoming.signal.addEventListener('abort', deadline.cancel, { once: true })
+    const deadline = new Deadline(LIMITS.streamWaitMs + LIMITS.queryTimeoutMs, incoming.signal)
     this.#peerWaits.add(deadline)
     try {
       return encodeMessage(await this.#versions.here(request, deadline))

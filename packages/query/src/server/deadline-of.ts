@@ -5,8 +5,5 @@ import { type CancelSignal, type ClientRequest, timeLimitMs } from '@dbcluster/p
 export const deadlineOf = ({ timeoutMs, operation }: ClientRequest, signal?: CancelSignal): Deadline => {
   // A large migration or a live query can take minutes, so these operations may use the protocol's maximum of ten minutes.
   const mayTakeLonger = operation.op === 'transaction' || operation.op === 'batch' || operation.op === 'watch'
-  const deadline = new Deadline(mayTakeLonger ? timeoutMs : Math.min(timeoutMs, timeLimitMs(operation.op)))
-  if (signal?.aborted === true) deadline.cancel()
-  signal?.addEventListener('abort', deadline.cancel, { once: true })
-  return deadline
+  return new Deadline(mayTakeLonger ? timeoutMs : Math.min(timeoutMs, timeLimitMs(operation.op)), signal)
 }

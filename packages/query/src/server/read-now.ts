@@ -1,3 +1,4 @@
+import { memoized } from '@dbcluster/base'
 import type { JsonRows, Operation, ResultMeta, Statement, ValueFormat } from '@dbcluster/protocol'
 import type { FileReader, MoveReason, ReadStatement } from '@dbcluster/reader'
 import { boundRead, withIntegerArguments } from '@dbcluster/replica'
@@ -86,15 +87,5 @@ export const readNow = (
   return { result, ownMs, meta: { servedBy, durationMs, attempts: 1, consistency, ...(rate && { rate }) } }
 }
 
-/** The planner caches plans by their text, and bounds their number. */
-const ORDINARY = new WeakMap<StatementPlan, boolean>()
-
 /** Reads of the catalog are rewritten. The other rewritten reads use functions or virtual tables, for which the reader moves them. */
-const isOrdinaryRead = (plan: StatementPlan): boolean => {
-  let isOrdinary = ORDINARY.get(plan)
-  if (isOrdinary === undefined) {
-    isOrdinary = plan.kind === 'read' && !readsCatalog(plan)
-    ORDINARY.set(plan, isOrdinary)
-  }
-  return isOrdinary
-}
+const isOrdinaryRead = memoized((plan: StatementPlan): boolean => plan.kind === 'read' && !readsCatalog(plan))

@@ -11,7 +11,6 @@ import {
   type CancelSignal,
   type ClientRequest,
   type ClientResponse,
-  type ContentHash,
   DbClusterError,
   encodeMessage,
   type HistoryRecord,
@@ -145,13 +144,8 @@ export class QueryService {
   readonly dataVersionHere = (name: string) => dataVersionHere(this.#node, name)
 
   /** Entries of a database's log as its history stores them. */
-  annotate(name: string, entries: readonly LogEntry[]): Promise<readonly HistoryRecord[]> {
-    return this.#node.databases.annotate(name, entries)
-  }
-
-  /** The hash of the content of a sleeping replica; undefined if the database wakes first. */
-  hashContent(name: string): Promise<ContentHash | undefined> {
-    return this.hashes.asleep(name)
+  annotate(entries: readonly LogEntry[]): Promise<readonly HistoryRecord[]> {
+    return this.#node.databases.annotate(entries)
   }
 
   /** Ends the leases on a file, and resolves when no task of this node uses it. Call it before rqlited opens, closes or replaces the file. */

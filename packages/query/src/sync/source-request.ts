@@ -1,5 +1,13 @@
 import { type DatabaseRecord, SYNC_FRAME_BYTES, SYNC_PAGE_BYTES, splitInternalName } from '@dbcluster/protocol'
-import { fileInUse, lineageKeyOf, mayCopy, type RequestContext, sizeOf } from '@dbcluster/replica'
+import {
+  checkHeld,
+  fileInUse,
+  lineageKeyOf,
+  mayCopy,
+  type RequestContext,
+  sizeOf,
+  versionOfFile,
+} from '@dbcluster/replica'
 import { type Capture, capture } from './capture.js'
 import { advance, confirm } from './claims.js'
 import type { SyncComponents, SyncOperation, SyncResult } from './components.js'
@@ -107,7 +115,8 @@ class SourceRequest {
   async #capture(fresh: FreshFile): Promise<Capture | undefined> {
     const { reader, pageLogs, transfersDirectory: spillDirectory } = this.#node
     const [{ path, run }, name] = [fresh.file, this.#name]
-    if (this.#versionOf(fresh) === this.#log.version) return undefined
+    checkHeld(fresh)
+    if (versionOfFile(reader, { ...fresh.file }) === this.#log.version) return undefined
     await reader.views.pendingCheckpoint(path)
     const job = await this.#log.nextCapture(run, pageLogs.roomFor(name, await sizeOf(path)))
     // Without a trail through the write-ahead log, the capture reads the whole file.
@@ -117,16 +126,6 @@ class SourceRequest {
     return capture(view, job).finally(() => view.close())
   }
 
-  #versionOf(fresh: FreshFile): number {
-    checkHeld(fresh)
-    try {
-      // With a new object, the reader checks whether the file has changed.
-      return this.#node.reader.applicationId({ ...fresh.file })
-    } catch (error) {
-      throw fileInUse(String(error))
-    }
-  }
-
   /** After any error, the base may be half changed. */
   #trim(): Promise<void> {
     return this.#log.trim().catch((error: unknown) => {
@@ -134,8 +133,4 @@ class SourceRequest {
       throw error
     })
   }
-}
-
-const checkHeld = ({ released }: FreshFile): void => {
-  if (released.aborted) throw fileInUse('rqlited needs the file')
 }

@@ -80,7 +80,7 @@ export const notedDatabase = (replica: HostedReplica, init: NotedInit) => {
     },
     /** The writes since the last call. */
     async history(options: DescribeOptions = { values: true }): Promise<readonly HistoryWrite[]> {
-      const records = await databases.annotate(record.name, entries.splice(0))
+      const records = await databases.annotate(entries.splice(0))
       return records.flatMap((one) => describeEntry(one, options))
     },
     close: () => operations.close(),

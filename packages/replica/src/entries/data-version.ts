@@ -49,6 +49,12 @@ export const CHANGED_MARKER = 'dbcluster data has changed'
 /** SQLite's error message contains this text when a statement changes more or fewer rows than it did in its trial run. */
 export const DIFFERS_MARKER = 'dbcluster tried it with another result'
 
+/** Returns SQL that evaluates `changes()`. If an expected row count (`changed`) is given, the SQL raises an error for any other count. */
+export const changesOf = (changed: number | undefined): string =>
+  changed === undefined
+    ? 'changes()'
+    : `CASE changes() WHEN ${changed} THEN ${changed} ELSE json_extract('{}','${DIFFERS_MARKER}') END`
+
 /** Builds a query that reads the data version. If `expected` is given and the version differs, the query fails with {@link CHANGED_MARKER}. */
 export const checkVersion = (expected: number | undefined): RqliteStatement =>
   expected === undefined

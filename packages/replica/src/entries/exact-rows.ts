@@ -75,7 +75,7 @@ const exactRead = (statement: CheckedStatement, described: ReturnedColumns, rowM
   const exact = wrapForExactValues(statement.plan, length, rowMaxBytes)
   if (exact === undefined) throw new DbClusterError('INTERNAL', `a read with ${length} columns has no exact form`)
   const rows = (result: RqliteResult): RowsResult => rowsOf(statement, described, result.rows)
-  return { bound: bindTyped(exact.plan, statement.args), rows, explain, ...statement }
+  return { bound: bindTyped(exact, statement.args), rows, explain, ...statement }
 }
 
 const exactWrite = (statement: CheckedStatement, described: Columns, rowMaxBytes?: number): PlannedStatement => {

@@ -11,7 +11,7 @@ import type { CheckedStatement } from '../check-statements.js'
 import { noteOwnTime } from '../own-time.js'
 import { countsAfter, type StatementOutcome } from '../results.js'
 import { CLEAR_NOTES, countNoter, FORGET_ID, TEMPORARY } from './counts.js'
-import { CHANGED_MARKER, changed, DIFFERS_MARKER, isWithoutEffect, raiseVersion } from './data-version.js'
+import { CHANGED_MARKER, changed, changesOf, isWithoutEffect, raiseVersion } from './data-version.js'
 import { keepsCounts, storeKeys } from './key-table.js'
 import type { SentWrites } from './sent-writes.js'
 import { checkSize } from './size-limit.js'
@@ -19,15 +19,9 @@ import { WriteFailures } from './write-failures.js'
 
 /** A prefix that turns a query into a write. In a string of several statements, rqlite would skip the first one if it were a read. */
 const CHECK = 'REPLACE INTO temp._dbcluster_insert'
-const COUNTS: RqliteStatement = { sql: 'SELECT changes(), last_insert_rowid()' }
 
 /** A statement that always fails. Append it to a transaction to get the results of the other statements without committing them. */
 export const UNDO: RqliteStatement = { sql: "SELECT json_extract('{}','dbcluster only tried this')" }
-
-/** Builds a query for `changes()` and `last_insert_rowid()`. The query fails unless the previous statement changed exactly `changed` rows. */
-const countsOfTried = (changed: number): RqliteStatement => ({
-  sql: `SELECT CASE changes() WHEN ${changed} THEN ${changed} ELSE json_extract('{}','${DIFFERS_MARKER}') END, last_insert_rowid()`,
-})
 
 /**
  * A prefix that makes rqlite's /db/request endpoint run a statement as a query. This avoids two observed rqlite bugs (see DESIGN.md):
@@ -149,7 +143,7 @@ export const writeUnits = (
     for (const sql of isOneText && after.length > 0 ? ['ROLLBACK'] : after) push(as({ sql }))
     const countsAt =
       asQuery && plan.kind === 'write' && one.counts === undefined
-        ? push(one.changed === undefined ? COUNTS : countsOfTried(one.changed))
+        ? push({ sql: `SELECT ${changesOf(one.changed)}, last_insert_rowid()` })
         : undefined
     if (note !== undefined && keepsCounts(one)) for (const sql of note(index)) push(as({ sql }))
     // Record the write's outcome, so that replicas can detect a missed write. If the size check below rolls the write back, the record is undone too.

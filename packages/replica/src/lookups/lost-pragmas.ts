@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto'
+import { memoized } from '@dbcluster/base'
 import { KEYS_TABLE, type KnownSchema, PRAGMA_MARK_PREFIX, quoteIdentifier } from '@dbcluster/sql'
 import { CREATE_KEYS } from '../entries/key-table.js'
 import type { Execution } from '../execution.js'
@@ -8,8 +9,6 @@ import type { Execution } from '../execution.js'
  * writes, so they keep their foreign keys, but must not fire their actions. Such a caller has a mark in the database: an empty hidden
  * index. So the mark outlasts a sleep and a change of the leader, and a write finds it in the cached schema.
  */
-
-const MARKS = new WeakMap<KnownSchema, ReadonlySet<string>>()
 
 /** Which cluster of a database it is. The id of a seed is known before the cluster exists. */
 export type MarkScope = Pick<Execution, 'clusterId' | 'seed'>
@@ -38,14 +37,10 @@ export const markOf = (execution: MarkScope & Pick<Execution, 'caller'>): string
   ownMarkPrefix(execution) + createHash('sha256').update(execution.caller).digest('hex').slice(0, 32)
 
 /** The marks of all callers. */
-export const marksIn = (schema: KnownSchema): ReadonlySet<string> => {
-  let marks = MARKS.get(schema)
-  if (marks === undefined) {
-    marks = new Set(schema.definitions?.flatMap(({ name }) => (name.startsWith(PRAGMA_MARK_PREFIX) ? name : [])))
-    MARKS.set(schema, marks)
-  }
-  return marks
-}
+export const marksIn = memoized(
+  (schema: KnownSchema): ReadonlySet<string> =>
+    new Set(schema.definitions?.flatMap(({ name }) => (name.startsWith(PRAGMA_MARK_PREFIX) ? name : []))),
+)
 
 /** Whether foreign keys count, although the caller's last `PRAGMA foreign_keys` was an OFF that none of its writes has used. */
 export const mayExpectNoKeys = (execution: Execution, schema: KnownSchema): boolean => {

@@ -1,3 +1,4 @@
+import { memoized } from '@dbcluster/base'
 import type { KnownSchema, StatementPlan } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import { isKnownToFail } from '../entries/exact-rows.js'
@@ -84,16 +85,10 @@ const withTarget = (
   'error' in description || !returning ? description : { isTable: known.has(target.toLowerCase()), ...description }
 
 /** V8 hashes a string once, so a plan keeps its key. */
-const KEYS = new WeakMap<StatementPlan, string>()
-
-const keyOf = (plan: StatementPlan): string => {
-  let key = KEYS.get(plan)
-  if (key === undefined) {
-    key = `${Number(plan.returning) + Number(plan.isInsert) + Number(plan.insertsEachRow)}${describedSql(plan)}`
-    KEYS.set(plan, key)
-  }
-  return key
-}
+const keyOf = memoized(
+  (plan: StatementPlan): string =>
+    `${Number(plan.returning) + Number(plan.isInsert) + Number(plan.insertsEachRow)}${describedSql(plan)}`,
+)
 
 const fromCache = async (
   execution: Execution,

@@ -1,4 +1,4 @@
-import { type RowsResult, valuesOf } from '@dbcluster/protocol'
+import type { RowsResult } from '@dbcluster/protocol'
 import {
   decodeDefault,
   HIDDEN_TABLES,
@@ -27,7 +27,7 @@ export const withCatalogAsWritten = async (
 ): Promise<readonly CheckedStatement[] | undefined> => {
   if (!statements.some(({ plan }) => usesCatalogTexts(plan) || listsTables(plan))) return statements
   const found = await readOne(forOwnReads(source), { sql: REWRITTEN_TEXTS_QUERY, params: [] })
-  const stored = found && valuesOf(found).rows.map(([sql]) => String(sql))
+  const stored = found?.rows.map(([sql]) => String(sql))
   const hides = stored?.some((sql) => HIDDEN_TABLES.some((name) => sql.includes(name))) === true
   return (
     stored &&

@@ -1,5 +1,5 @@
 import { mapInSlices } from '@dbcluster/base'
-import { isDbClusterError, type RowsResult, valuesOf } from '@dbcluster/protocol'
+import { isDbClusterError, type RowsResult } from '@dbcluster/protocol'
 import { factsOf, type KnownSchema, knownSchemaOf } from '@dbcluster/sql'
 import { forOwnReads, type ReadSource, readOne } from './read.js'
 
@@ -16,8 +16,7 @@ export const DEFINITIONS = 'SELECT type, name, tbl_name, sql FROM sqlite_schema 
 export const readDefinitions = async (source: ReadSource): Promise<Rows | undefined> => {
   const rowsOf = async (sql: string): Promise<Rows | undefined | 'tooLarge'> => {
     try {
-      const found = await readOne(forOwnReads(source), { sql, params: [] })
-      return found && valuesOf(found).rows
+      return (await readOne(forOwnReads(source), { sql, params: [] }))?.rows
     } catch (error) {
       if (isDbClusterError(error) && error.code === 'RESULT_TOO_LARGE' && !sql.includes('LIMIT 1 ')) return 'tooLarge'
       throw error

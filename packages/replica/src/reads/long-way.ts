@@ -1,5 +1,4 @@
-import type { NarrowRights } from '@dbcluster/protocol'
-import { type DatabaseRecord, valuesOf } from '@dbcluster/protocol'
+import type { DatabaseRecord, NarrowRights } from '@dbcluster/protocol'
 import type { ReadStatement } from '@dbcluster/reader'
 import { usesTime } from '@dbcluster/sql'
 import type { HeldLease } from '../leases/read-lease.js'
@@ -51,10 +50,7 @@ export const readLongWay = async (
   const { lease, limits, deadline, narrow, since, fallback } = request
   const source: ReadSource = async (reads) =>
     (await read({ reader, limits, deadline }, lease, reads)) ?? fallback?.(reads)
-  const rowsOf = async (statement: ReadStatement) => {
-    const rows = await readOne(source, statement)
-    return rows && valuesOf(rows)
-  }
+  const rowsOf = (statement: ReadStatement) => readOne(source, statement)
   if (narrow !== undefined && !(await checkNarrowStatements(rowsOf, request, narrow))) return 'unreadable'
   const result = await (since === undefined ? answerRead(source, request) : readSince(source, request, since))
   return result === undefined ? 'unreadable' : { result }
@@ -81,8 +77,7 @@ const readViews = async (
   { schema = {} }: Since,
 ): Promise<readonly (readonly [name: string, sql: string])[] | undefined> => {
   if (schema.hasNoViews === true) return []
-  const found = await readOne(source, VIEWS).catch(() => undefined)
-  const rows = found && valuesOf(found).rows
+  const rows = (await readOne(source, VIEWS).catch(() => undefined))?.rows
   schema.hasNoViews = rows?.length === 0
   return rows?.map(([name, sql]) => [String(name), String(sql)])
 }

@@ -1,4 +1,4 @@
-import { DbClusterError, type JsonRows, LIMITS, type RowsResult, toDbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, type JsonRows, LIMITS, type RowsResult, toDbClusterError, valuesOf } from '@dbcluster/protocol'
 import type { Abortable, FileReader, ReadFailure, ReadJob, ReadStatement, ReadsJob } from '@dbcluster/reader'
 import { statementError } from '@dbcluster/rqlite'
 import type { CheckedStatement } from '../check-statements.js'
@@ -41,7 +41,7 @@ export const read = async (
   { file, released }: HeldLease,
   { statements, checked, stopsAtFailure, schema, isOwn }: Reads,
 ): Promise<readonly RowsOutcome[] | undefined> => {
-  if (released.aborted) throw fileInUse('rqlited needs the file')
+  checkHeld({ released })
   const limits = isOwn ? OWN_LIMITS : { rowsMax: resultRowsMax, bytesMax: resultBytesMax }
   const [statement] = statements
   const times: number[] = []
@@ -79,13 +79,10 @@ export const forOwnReads =
     source({ isOwn: true, ...reads })
 
 /** Runs one read. @returns its rows; undefined if the source cannot answer. @throws DbClusterError if SQLite reports an error */
-export const readOne = async (
-  source: ReadSource,
-  statement: ReadStatement,
-): Promise<JsonRows | RowsResult | undefined> => {
+export const readOne = async (source: ReadSource, statement: ReadStatement): Promise<RowsResult | undefined> => {
   const [outcome] = (await source({ statements: [statement], stopsAtFailure: true })) ?? []
   if (outcome !== undefined && 'error' in outcome) throw outcome.error
-  return outcome
+  return outcome && valuesOf(outcome)
 }
 
 const sqliteError = (message: string): DbClusterError => explainMarker(withoutIndex(statementError(message, 0)))
@@ -127,3 +124,17 @@ export const fileInUse = (why: string): DbClusterError =>
   new DbClusterError('DATABASE_UNAVAILABLE', `the replica on this node is starting or stopping: ${why}`, {
     hint: 'send it again',
   })
+
+/** @throws DbClusterError `DATABASE_UNAVAILABLE` if no read may begin under a lease any more */
+export const checkHeld = ({ released }: Pick<HeldLease, 'released'>): void => {
+  if (released.aborted) throw fileInUse('rqlited needs the file')
+}
+
+/** The data version of a file. With a new object for the file, the reader looks for new commits. @throws DbClusterError `DATABASE_UNAVAILABLE` */
+export const versionOfFile = (reader: Pick<FileReader, 'applicationId'>, file: HeldLease['file']): number => {
+  try {
+    return reader.applicationId(file)
+  } catch (error) {
+    throw fileInUse(String(error))
+  }
+}

@@ -48,7 +48,5 @@ export const readDataVersion = async (source: ReadSource): Promise<OperationResu
   return rows && { tables: [], version: Number(rows[0]?.[0]) }
 }
 
-const rowsOf = async (source: ReadSource, sql: string): Promise<RowsResult['rows'] | undefined> => {
-  const found = await readOne(source, { sql, params: [] })
-  return found && valuesOf(found).rows
-}
+const rowsOf = async (source: ReadSource, sql: string): Promise<RowsResult['rows'] | undefined> =>
+  (await readOne(source, { sql, params: [] }))?.rows

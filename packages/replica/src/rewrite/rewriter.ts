@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { mapInSlices } from '@dbcluster/base'
-import { type DbClusterError, isDbClusterError, LIMITS } from '@dbcluster/protocol'
+import { type DbClusterError, isDbClusterError } from '@dbcluster/protocol'
 import {
   afterDefinition,
   alterColumn,
@@ -18,6 +18,7 @@ import {
   HIDDEN_TABLES,
   isRead,
   type KnownSchema,
+  REWRITTEN_LIMITS as limits,
   listsTables,
   MAY_BE_RANDOM,
   mayBeMended,
@@ -50,9 +51,6 @@ import { FIRST_STATE, type RewriteState, withLossCheck } from './rewrite-state.j
 import { rewriteStatement } from './rewrite-statement.js'
 
 const NOTHING_KNOWN: KnownSchema = new Map()
-
-/** The size limit of a rewritten statement. It exceeds the limit for a caller's SQL, because the rewrite may add values to each row of an `INSERT`. */
-const limits = { sqlMaxBytes: 4 * LIMITS.sqlBytes }
 
 /** The error codes that mean that rqlited cannot run a statement. In a batch, only that statement fails, and the others still run. */
 const FAILS_ALONE: ReadonlySet<string> = new Set(['SQL_FORBIDDEN', 'SQL_ERROR'])
@@ -161,10 +159,8 @@ export class Rewriter {
     const rewriteOne = async (statement: CheckedStatement, index: number): Promise<CheckedStatement> => {
       const shown = (given: StatementPlan): StatementPlan => {
         const mayFindOwn = hides || (isRead(given) && /table_list|temp/i.test(given.sql))
-        const plan = mayFindOwn ? withoutHiddenTable(given, limits) : given
-        return usesCatalogTexts(plan)
-          ? withOriginalTexts(plan, schema.definitions?.map(({ sql }) => sql) ?? [], limits)
-          : plan
+        const plan = mayFindOwn ? withoutHiddenTable(given) : given
+        return usesCatalogTexts(plan) ? withOriginalTexts(plan, schema.definitions?.map(({ sql }) => sql) ?? []) : plan
       }
       const keepsRandom = staysOnView(statement)
       const dialect = (keepsRandom && readDialect) || this.execution.dialect

@@ -1,7 +1,7 @@
 import { splitInternalName } from '@dbcluster/protocol'
 import type { PrivateView, ViewOutcome, ViewStep } from '@dbcluster/reader'
 import type { Execution } from '../execution.js'
-import { fileInUse, OWN_LIMITS } from '../reads/read.js'
+import { checkHeld, OWN_LIMITS } from '../reads/read.js'
 
 /**
  * Opens a private view of the local replica. The caller must close the view.
@@ -12,7 +12,7 @@ export const openView = async (
   replaySteps: () => readonly ViewStep[],
 ): Promise<PrivateView> => {
   const { file, released } = await database.leaseForWrite('weak', deadline)
-  if (released.aborted) throw fileInUse('rqlited needs the file')
+  checkHeld({ released })
   const tenant = splitInternalName(database.name).app
   return reader.views.open({
     path: file.path,

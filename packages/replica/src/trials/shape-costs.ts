@@ -1,4 +1,4 @@
-import { LruMap } from '@dbcluster/base'
+import { LruMap, memoized } from '@dbcluster/base'
 import { CLOCK_QUERY, type StatementPlan, significantTokens, withoutReturning } from '@dbcluster/sql'
 import type { Execution } from '../execution.js'
 import type { LeaderSchema } from '../lookups/known-schema.js'
@@ -22,18 +22,14 @@ export const HAS_QUERY = /\bselect\b|^with\b|^update\b.*\bfrom\b|\bin\b\s*[^\s(]
 const INDIRECT = /^(?:InitCoroutine|Gosub|OpenDup|OpenAutoindex)$/
 
 /** For when foreign keys are enforced, and for when they are not. Databases cannot share them, because statistics change plans. */
-const KNOWN = new WeakMap<LeaderSchema, Readonly<Record<'withKeys' | 'withoutKeys', ShapeCosts>>>()
+const cachesOf = memoized((_: LeaderSchema) => ({ withKeys: new ShapeCosts(), withoutKeys: new ShapeCosts() }))
 
 /** The worst-case cost of each statement. @throws DbClusterError `NOT_LEADER`, `TIMEOUT` */
 export const costsOf = (
   execution: Execution,
   schema: LeaderSchema,
   plans: readonly StatementPlan[],
-): Promise<readonly Cost[]> => {
-  const known = KNOWN.get(schema) ?? { withKeys: new ShapeCosts(), withoutKeys: new ShapeCosts() }
-  KNOWN.set(schema, known)
-  return known[execution.foreignKeys ? 'withKeys' : 'withoutKeys'].of(execution, plans)
-}
+): Promise<readonly Cost[]> => cachesOf(schema)[execution.foreignKeys ? 'withKeys' : 'withoutKeys'].of(execution, plans)
 
 /** Estimates the costs of statements from their bytecode, and caches the estimates. */
 class ShapeCosts {

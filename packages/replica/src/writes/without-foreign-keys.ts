@@ -3,7 +3,7 @@ import type { RqliteResult, RqliteStatement } from '@dbcluster/rqlite'
 import { CLOCK_QUERY, EMPTY_POOL, isRead, setClock, withLiterals } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import { CLEAR_NOTES, countNoter, FORGET_ID, NOTES, TEMPORARY } from '../entries/counts.js'
-import { DIFFERS_MARKER, newVersion, raiseVersion } from '../entries/data-version.js'
+import { changesOf, newVersion, raiseVersion } from '../entries/data-version.js'
 import { storeKeys } from '../entries/key-table.js'
 import type { SentWrites, StatementPosition } from '../entries/sent-writes.js'
 import { checkSize } from '../entries/size-limit.js'
@@ -121,12 +121,6 @@ const outcomesOf = (
     return { result: countsAfter(statement, Number(changes), typeof id === 'bigint' ? id : Number(id ?? 0)) }
   })
 }
-
-/** Returns SQL that evaluates `changes()`. If an expected row count (`changed`) is given, the SQL raises an error for any other count. */
-const changesOf = (changed: number | undefined): string =>
-  changed === undefined
-    ? 'changes()'
-    : `CASE changes() WHEN ${changed} THEN ${changed} ELSE json_extract('{}','${DIFFERS_MARKER}') END`
 
 /** Refuses statements that return rows, because {@link runWithoutForeignKeys} cannot deliver rows. @throws DbClusterError `SQL_FORBIDDEN` */
 export const checkWithoutForeignKeys = (statements: readonly CheckedStatement[]): void => {

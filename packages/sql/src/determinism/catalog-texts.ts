@@ -1,7 +1,6 @@
-import { LIMITS } from '@dbcluster/protocol'
 import { hasPiece } from '../find-code.js'
 import { quoteIdentifier, quoteString } from '../identifier.js'
-import { type PlanLimits, planStatement, type StatementPlan } from '../plan.js'
+import { planStatement, REWRITTEN_LIMITS, type StatementPlan } from '../plan.js'
 import { applyEdits, type Edit, insertion } from '../syntax/edits.js'
 import { child, childrenOf, contains, type Node } from '../syntax/node.js'
 import { parse, tryParse } from '../syntax/parse.js'
@@ -42,13 +41,9 @@ export const usesCatalogTexts = (plan: StatementPlan): boolean => editsOf(plan, 
  * @param stored the texts in `sqlite_schema`, as the statement will find them
  * @throws DbClusterError `SQL_TOO_LARGE`
  */
-export const withOriginalTexts = (
-  plan: StatementPlan,
-  stored: readonly string[],
-  limits: PlanLimits = { sqlMaxBytes: 4 * LIMITS.sqlBytes },
-): StatementPlan => {
+export const withOriginalTexts = (plan: StatementPlan, stored: readonly string[]): StatementPlan => {
   const edits = editsOf(plan, stored)
-  return edits.length === 0 ? plan : planStatement(applyEdits(plan.sql, edits), limits)
+  return edits.length === 0 ? plan : planStatement(applyEdits(plan.sql, edits), REWRITTEN_LIMITS)
 }
 
 const editsOf = (plan: StatementPlan, stored: readonly string[]): readonly Edit[] => {

@@ -1,3 +1,4 @@
+import { memoized } from '@dbcluster/base/portable'
 import { chained } from '../chained.js'
 import { asciiLower, quoteIdentifier, quoteString } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
@@ -146,16 +147,10 @@ const groupedBy = <T>(items: readonly T[], keyOf: (item: T) => string): Readonly
 }
 
 /** Each DROP TABLE of a transaction needs the names of all later statements. */
-const NAMES = new WeakMap<object, ReadonlySet<string>>()
-
-const namesIn = (text: { readonly sql: string }): ReadonlySet<string> => {
-  const known = NAMES.get(text)
-  if (known !== undefined) return known
-  const source = new Source(text.sql)
-  const names = new Set(source.tokens.map((_, at) => asciiLower(source.unquoted(at))))
-  NAMES.set(text, names)
-  return names
-}
+const namesIn = memoized(({ sql }: { readonly sql: string }): ReadonlySet<string> => {
+  const source = new Source(sql)
+  return new Set(source.tokens.map((_, at) => asciiLower(source.unquoted(at))))
+})
 
 /** With the table's name, a column that is gone is an error, and no text. */
 const columnsOf = ({ table, columns }: Loss): readonly string[] =>

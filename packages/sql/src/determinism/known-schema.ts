@@ -1,3 +1,4 @@
+import { memoized } from '@dbcluster/base/portable'
 import { asciiLower, quoteIdentifier, sameName } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
 import { refusal, shown } from '../refusals.js'
@@ -16,7 +17,7 @@ import {
 import type { Tree } from '../syntax/tree.js'
 import { type DefinitionLinks, linksIn } from './definition-links.js'
 import { ExtendedMap } from './extended-map.js'
-import { perRow, type SchemaRow } from './schema-row.js'
+import type { SchemaRow } from './schema-row.js'
 import { volatileDefaultOf } from './volatile.js'
 
 /** A column whose default differs by time or call. */
@@ -70,7 +71,7 @@ export interface DefinitionFacts extends DefinitionLinks {
 }
 
 /** Parses a definition, once for each row. */
-export const factsOf: (row: SchemaRow) => DefinitionFacts = perRow(({ type, sql }) => {
+export const factsOf: (row: SchemaRow) => DefinitionFacts = memoized(({ type, sql }) => {
   const tree = type === 'table' || type === 'trigger' ? tryParse(sql) : undefined
   return {
     table: type === 'table' ? tableIn(tree, []) : undefined,

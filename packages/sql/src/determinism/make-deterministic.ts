@@ -1,5 +1,5 @@
 import { DbClusterError, LIMITS, type SqlArgs } from '@dbcluster/protocol'
-import { argumentValues, typedArguments } from '../bind.js'
+import { typedArguments, valuesByOffset } from '../bind.js'
 import { isFromQuery } from '../definition.js'
 import { asciiLower } from '../identifier.js'
 import { significantTokens } from '../lexer.js'
@@ -121,8 +121,7 @@ export const needsKnownSchema = (plan: StatementPlan, args: SqlArgs | undefined)
 
 const checkLastRowid = (plan: StatementPlan, args: SqlArgs | undefined, { schema }: DeterminismContext): void => {
   const tree = parse(plan.sql)
-  const values = argumentValues(plan, args)
-  const byStart = new Map(plan.parameters.uses.map(({ start, parameter }) => [start, values[parameter - 1] ?? null]))
+  const byStart = valuesByOffset(plan, args)
   refuseLastRowid(tree, schema, (token) => byStart.get(tree.tokens[token]?.start ?? -1) ?? null)
 }
 
@@ -151,24 +150,16 @@ const withOmittedDefaults = (
   const defaults = plan.isInsert ? schema.get(asciiLower(plan.target ?? ''))?.defaults : undefined
   if (!defaults?.length) return { plan, usesArguments: false }
   const tree = parse(plan.sql)
-  let given: ReadonlySet<number> | undefined
+  let given: ReturnType<typeof valuesByOffset> | undefined
   const hasValue = (token: number): boolean => {
-    given ??= offsetsWithValues(plan, args)
-    return given.has(tree.tokens[token]?.start ?? -1)
+    given ??= valuesByOffset(plan, args)
+    return (given.get(tree.tokens[token]?.start ?? -1) ?? null) !== null
   }
   const edits = completeInsert({ tree, schema, hasValue })
   return {
     plan: edits.length === 0 ? plan : withText(plan, applyEdits(plan.sql, edits)),
     usesArguments: given !== undefined,
   }
-}
-
-/** Where the placeholders stand whose arguments are not NULL. */
-const offsetsWithValues = (plan: StatementPlan, args: SqlArgs | undefined): ReadonlySet<number> => {
-  const values = argumentValues(plan, args)
-  return new Set(
-    plan.parameters.uses.filter(({ parameter }) => values[parameter - 1] !== null).map(({ start }) => start),
-  )
 }
 
 /** For what is rewritten next only; the result is checked as a whole. */

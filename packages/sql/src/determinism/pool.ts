@@ -1,3 +1,4 @@
+import { memoized } from '@dbcluster/base/portable'
 import { toHex } from '@exodus/bytes/hex.js'
 import { asciiLower } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
@@ -65,18 +66,12 @@ interface PoolUse {
   readonly needs: Map<string, PoolNeed>
 }
 
-/** Null for a schema in which no trigger uses the pool, as most are. */
-const USES = new WeakMap<readonly SchemaRow[], PoolUse | null>()
 const NO_NEED: PoolNeed = { calls: 0, bytes: 1 }
 
 /** Undefined if a statement reaches no trigger with random values. It follows triggers and the actions of foreign keys, whatever their events are. */
 export const poolNeedOf = (plan: StatementPlan, { definitions }: KnownSchema): PoolNeed | undefined => {
   if (definitions === undefined || (plan.kind !== 'write' && plan.verb !== 'DROP TABLE')) return undefined
-  let use = USES.get(definitions)
-  if (use === undefined) {
-    use = poolUseOf(definitions)
-    USES.set(definitions, use)
-  }
+  const use = poolUseOf(definitions)
   if (use === null) return undefined
   const [{ graph, own, reaching, needs }, table] = [use, asciiLower(plan.target ?? '')]
   if (reaching.has(table) && !needs.has(table))
@@ -84,7 +79,8 @@ export const poolNeedOf = (plan: StatementPlan, { definitions }: KnownSchema): P
   return needs.get(table)
 }
 
-const poolUseOf = (definitions: readonly SchemaRow[]): PoolUse | null => {
+/** Null for a schema in which no trigger uses the pool, as most are. */
+const poolUseOf = memoized((definitions: readonly SchemaRow[]): PoolUse | null => {
   const own = new Map<string, PoolNeed>()
   for (const { type, table, sql } of definitions) {
     if (type !== 'trigger' || !usesPool(sql)) continue
@@ -95,7 +91,7 @@ const poolUseOf = (definitions: readonly SchemaRow[]): PoolUse | null => {
   if (own.size === 0) return null
   const graph = writeGraphOf(definitions)
   return { graph, own, reaching: reachedFrom(own.keys(), graph.causes), needs: new Map() }
-}
+})
 
 const together = (one: PoolNeed, other: PoolNeed): PoolNeed => ({
   calls: one.calls + other.calls,

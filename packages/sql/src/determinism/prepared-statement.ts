@@ -1,3 +1,4 @@
+import { memoized } from '@dbcluster/base/portable'
 import type { SqlArgs } from '@dbcluster/protocol'
 import { type BoundPlan, typedArguments } from '../bind.js'
 import type { StatementPlan } from '../plan.js'
@@ -23,7 +24,6 @@ interface Form {
 
 /** A form lives as long as the planner keeps its text. */
 const FORMS = new WeakMap<StatementPlan, readonly Form[]>()
-const SCHEMAS = new WeakMap<KnownSchema, object>()
 
 /**
  * As {@link deterministicStatement}, but times and random values are further arguments. So a text is rewritten once for each schema,
@@ -51,8 +51,4 @@ const filled = (given: BoundPlan, { plan, fills }: Form, context: DeterminismCon
   return { plan, args: args as SqlArgs, randomBytes: 0 }
 }
 
-const tokenOf = (schema: KnownSchema): object => {
-  const token = SCHEMAS.get(schema) ?? {}
-  SCHEMAS.set(schema, token)
-  return token
-}
+const tokenOf = memoized((_: KnownSchema): object => ({}))

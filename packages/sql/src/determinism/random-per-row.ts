@@ -1,7 +1,7 @@
 import { asUuid7 } from '@dbcluster/base/portable'
 import type { SqlArgs, SqlValue } from '@dbcluster/protocol'
 import { toHex } from '@exodus/bytes/hex.js'
-import { argumentValues } from '../bind.js'
+import { valuesByOffset } from '../bind.js'
 import { numberParameters, withNumberedParameters } from '../parameters.js'
 import type { StatementPlan } from '../plan.js'
 import { applyEdits, type Edit } from '../syntax/edits.js'
@@ -57,7 +57,10 @@ export const withRandomRows = (
   if (lastCall === undefined) return undefined
   const moved = withUpsertRows(given, context.schema, lastCall)
   const scopes = new Scopes(moved === given.sql ? given : parse(moved), context.schema)
-  const sites = sitesOf(scopes, () => parameterValues(scopes.tree, plan, args))
+  const { sql, tokens } = scopes.tree
+  const sites = sitesOf(scopes, () =>
+    valuesByOffset({ ...plan, parameters: numberParameters(sql, tokens, Number.POSITIVE_INFINITY) }, args),
+  )
   if (sites.length === 0) return undefined
   const rows = rowsOf(sites, context)
   const blobs: Uint8Array[] = []
@@ -87,17 +90,6 @@ export const withRandomRows = (
   const withBlobs = isNamed ? { ...args, ...Object.fromEntries(named) } : [...((args ?? []) as SqlValue[]), ...blobs]
   const bytes = blobs.reduce((sum, { length }) => sum + length, 0)
   return { sql: applyEdits(moved, all), args: asLiterals ? args : withBlobs, bytes }
-}
-
-/** The value of each placeholder, by its offset. */
-const parameterValues = (
-  { sql, tokens }: Tree,
-  plan: StatementPlan,
-  args: SqlArgs | undefined,
-): ReadonlyMap<number, SqlValue> => {
-  const parameters = numberParameters(sql, tokens, Number.POSITIVE_INFINITY)
-  const values = argumentValues({ ...plan, parameters }, args)
-  return new Map(parameters.uses.map(({ start, parameter }) => [start, values[parameter - 1] ?? null]))
 }
 
 const sitesOf = (scopes: Scopes, values: () => ReadonlyMap<number, SqlValue>): readonly Site[] => {

@@ -1,3 +1,4 @@
+import { memoized } from '@dbcluster/base/portable'
 import type { SqlArgs } from '@dbcluster/protocol'
 import { asciiLower } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
@@ -22,7 +23,7 @@ interface TimeUse {
 }
 
 /** A query over many databases asks once for each database. */
-const USES = new WeakMap<StatementPlan, TimeUse>()
+const ownUseOf = memoized(({ sql }: StatementPlan) => timeUseOf(sql))
 
 /**
  * Whether the result of a read may change with the time alone. In doubt, it says yes. It does not see the text `'now'` in a row.
@@ -32,10 +33,8 @@ export const usesTime = (
   { plan, args = [] }: { readonly plan: StatementPlan; readonly args?: SqlArgs | undefined },
   views: Iterable<readonly [name: string, sql: string]> = [],
 ): boolean => {
-  const own = USES.get(plan) ?? timeUseOf(plan.sql)
-  USES.set(plan, own)
   const unvisited = new Map(Array.from(views, ([name, sql]) => [asciiLower(name), sql]))
-  const uses = [own]
+  const uses = [ownUseOf(plan)]
   let chars = 0
   // The loop also meets the views that it adds.
   for (const { names } of uses) {

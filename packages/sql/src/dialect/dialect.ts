@@ -1,12 +1,13 @@
+import { memoized } from '@dbcluster/base/portable'
 import type { SqlArgument } from '@dbcluster/protocol'
 import { type BoundPlan, typedArguments } from '../bind.js'
 import type { KnownSchema } from '../determinism/known-schema.js'
-import { perRow, type SchemaRow } from '../determinism/schema-row.js'
+import type { SchemaRow } from '../determinism/schema-row.js'
 import { MAY_BE_RANDOM } from '../determinism/volatile-names.js'
 import { asciiLower } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
 import { refusal } from '../refusals.js'
-import { VectorArguments } from '../vectors/vector-arguments.js'
+import { withVectorBytes } from '../vectors/vector-arguments.js'
 import { type Engine, isOlder, OLDEST_ENGINE, unsupported } from './engine.js'
 import { mayFindFalseNull } from './errors.js'
 import { checkHiddenDefaults } from './hidden-defaults.js'
@@ -33,8 +34,6 @@ type Cached = Rewritten & { readonly engine: string }
 export class Dialect {
   readonly #init: DialectInit
   readonly #cache = new WeakMap<StatementPlan, Cached | 'plain'>()
-  readonly #vectors = new VectorArguments()
-  readonly #knownCallers = new WeakMap<readonly SchemaRow[], readonly SchemaRow[]>()
 
   constructor(init: DialectInit) {
     this.#init = init
@@ -57,7 +56,7 @@ export class Dialect {
    * @throws DbClusterError `SQL_FORBIDDEN` for what has no such form; `SQL_TOO_LARGE`; `SQL_ERROR` for a constant that fails
    */
   rewrite<Given extends BoundPlan>(written: Given, schema?: KnownSchema): Given {
-    const given = written.plan.kind === 'ddl' ? written : this.#vectors.convert(written)
+    const given = written.plan.kind === 'ddl' ? written : withVectorBytes(written)
     const { plan, args } = given
     if (schema?.definitions !== undefined) this.#refuseUnusableViews(plan, schema.definitions)
     if (plan.kind === 'ddl') {
@@ -101,7 +100,7 @@ export class Dialect {
     const meetsOldFault = (plan: StatementPlan): boolean =>
       shapeOf(plan.sql).depth > DEPTH_MAX || mayFindFalseNull(plan, definitions)
     if (plans.some(meetsOldFault) && isOlder(this.engine().version, '3.46.0')) return true
-    const callers = this.#callers(definitions)
+    const callers = callersAmong(definitions)
     if (callers.length === 0) return false
     const engine = this.engine()
     // An earlier release imported such tables, indexes and triggers.
@@ -111,19 +110,9 @@ export class Dialect {
     return plans.some(({ verb, sql }) => views.some((view) => verb === 'ALTER TABLE' || asciiLower(sql).includes(view)))
   }
 
-  /** The definitions that may call a function which some engine lacks. Usually there are none. */
-  #callers(definitions: readonly SchemaRow[]): readonly SchemaRow[] {
-    let callers = this.#knownCallers.get(definitions)
-    if (callers === undefined) {
-      callers = definitions.filter(mayLackFunction)
-      this.#knownCallers.set(definitions, callers)
-    }
-    return callers
-  }
-
   #refuseUnusableViews({ sql, verb, explain }: StatementPlan, definitions: readonly SchemaRow[]): void {
     if (verb === 'CREATE VIEW' || explain || (verb === 'CREATE TABLE' && !/select|values/i.test(sql))) return
-    if (this.#callers(definitions).length === 0) return
+    if (callersAmong(definitions).length === 0) return
     const views = unusableViews(definitions, this.engine())
     const view = usedView(sql, views)
     if (view === undefined) return
@@ -159,4 +148,9 @@ const withPlan = <Given extends BoundPlan>(given: Given, plan: StatementPlan): G
     ? given
     : { ...given, plan, args: typedArguments(given.plan, given.args).slice(0, plan.parameters.count) }
 
-const mayLackFunction = perRow((row) => MAY_LACK.test(row.sql) && missingCall(row, OLDEST_ENGINE) !== undefined)
+/** The definitions that may call a function which some engine lacks. Usually there are none. */
+const callersAmong = memoized((definitions: readonly SchemaRow[]) => definitions.filter(mayLackFunction))
+
+const mayLackFunction = memoized(
+  (row: SchemaRow) => MAY_LACK.test(row.sql) && missingCall(row, OLDEST_ENGINE) !== undefined,
+)

@@ -1,9 +1,8 @@
-import { LIMITS } from '@dbcluster/protocol'
 import { isFromQuery } from '../definition.js'
 import { namesPlainIndex } from '../determinism/conflict-targets.js'
 import type { KnownSchema } from '../determinism/known-schema.js'
 import { asciiLower, quoteIdentifier } from '../identifier.js'
-import { planStatement, type StatementPlan } from '../plan.js'
+import { planStatement, REWRITTEN_LIMITS, type StatementPlan } from '../plan.js'
 import { parse } from '../syntax/parse.js'
 import { withoutRewrites } from '../syntax/stored-form.js'
 import { columnsOf, tableUnder } from '../syntax/table-definition.js'
@@ -26,9 +25,6 @@ export interface Rewritten {
   readonly argumentTests: readonly ArgumentTest[]
 }
 
-/** What a statement may grow to. */
-const LIMIT = { sqlMaxBytes: 4 * LIMITS.sqlBytes }
-
 /** Applies all rules to one statement. @throws DbClusterError `SQL_FORBIDDEN`, `SQL_TOO_LARGE`, `SQL_ERROR` */
 export const rewriteStatement = (
   given: StatementPlan,
@@ -37,9 +33,9 @@ export const rewriteStatement = (
 ): Rewritten => {
   // A definition may have been copied from the stored form.
   const written = given.kind === 'ddl' ? withoutRewrites(given.sql) : given.sql
-  const plan = written === given.sql ? given : planStatement(written, LIMIT)
+  const plan = written === given.sql ? given : planStatement(written, REWRITTEN_LIMITS)
   const tree = parse(plan.sql)
-  const statement = new Statement({ plan, tree, schema, charsMax: LIMIT.sqlMaxBytes, ...init })
+  const statement = new Statement({ plan, tree, schema, charsMax: REWRITTEN_LIMITS.sqlMaxBytes, ...init })
   const { rewrites, argumentTests } = statement
   const positions = withTargetsResolved(tree, plan, schema)
   // A rewrite may repeat a placeholder, or leave it out.
@@ -54,7 +50,7 @@ export const rewriteStatement = (
   const aliases = rewriteExpressions(statement, rewritten, types)
   checkGeneratedTypes(statement, plan, schema)
   if (rewrites.count === plan.parameters.uses.length + aliases) return { plan, argumentTests }
-  return { plan: planStatement(rewrites.text(isStored(tree, plan)), LIMIT), argumentTests }
+  return { plan: planStatement(rewrites.text(isStored(tree, plan)), REWRITTEN_LIMITS), argumentTests }
 }
 
 /**

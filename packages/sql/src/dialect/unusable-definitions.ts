@@ -1,4 +1,5 @@
-import { perRow, type SchemaRow } from '../determinism/schema-row.js'
+import { memoized } from '@dbcluster/base/portable'
+import type { SchemaRow } from '../determinism/schema-row.js'
 import { asciiLower } from '../identifier.js'
 import { child } from '../syntax/node.js'
 import { tryParse } from '../syntax/parse.js'
@@ -24,7 +25,7 @@ export const unusableViews = (definitions: readonly SchemaRow[], engine: Engine)
 export const missingCall = (row: SchemaRow, engine: Engine): string | undefined =>
   usesOf(row).calls.find((name) => missingFunction(engine, name) !== undefined)
 
-const usesOf = perRow(({ sql }) => {
+const usesOf = memoized(({ sql }: SchemaRow) => {
   const tree = tryParse(sql)
   const tableCalls = tree?.all('table').flatMap((node) => (child(node, 'list') ? tree.nameOf(node) : [])) ?? []
   return { calls: [...new Set([...functionsOf(tree), ...tableCalls])], tables: [...new Set(tablesOf(tree))] }

@@ -1,6 +1,7 @@
+import { memoized } from '@dbcluster/base/portable'
 import { isFromQuery, moduleOption } from '../definition.js'
 import type { KnownSchema } from '../determinism/known-schema.js'
-import { perRow } from '../determinism/schema-row.js'
+import type { SchemaRow } from '../determinism/schema-row.js'
 import { asciiLower } from '../identifier.js'
 import { refusal, shown } from '../refusals.js'
 import { child } from '../syntax/node.js'
@@ -51,7 +52,7 @@ export const checkTemporaryName = (name: string, { definitions = [] }: KnownSche
 }
 
 /** Each definition is parsed once, however many temporary objects follow. */
-const namesOf = perRow(({ name, sql }): ReadonlySet<string> => {
+const namesOf = memoized(({ name, sql }: SchemaRow): ReadonlySet<string> => {
   const tree = tryParse(sql)
   return new Set([asciiLower(name), ...(tree === undefined ? [] : storedNames(tree))])
 })

@@ -1,4 +1,4 @@
-import { vectorBytes } from '@dbcluster/base/portable'
+import { memoized, vectorBytes } from '@dbcluster/base/portable'
 import { isWholeReal, LIMITS, type SqlArgument } from '@dbcluster/protocol'
 import { type BoundPlan, typedArguments } from '../bind.js'
 import { planStatement, type StatementPlan } from '../plan.js'
@@ -16,23 +16,23 @@ interface Form {
   readonly sources: readonly (readonly [index: number, isVector: boolean])[]
 }
 
-/** Replaces `vector()` and `vector32()` of an argument or a string by the bytes of the vector, because rqlited lacks both. */
-export class VectorArguments {
-  readonly #forms = new WeakMap<StatementPlan, Form | undefined>()
-
-  /** The same object if it has no such call. @throws DbClusterError `SQL_ERROR` for a value that is no vector */
-  convert<Given extends BoundPlan>(given: Given): Given {
-    if (!this.#forms.has(given.plan)) this.#forms.set(given.plan, formOf(given.plan))
-    const form = this.#forms.get(given.plan)
-    if (form === undefined) return given
-    const values = typedArguments(given.plan, given.args)
-    const args = form.sources.map(([index, isVector]) => {
-      const value = values[index] ?? null
-      return isVector && value !== null ? bytesOf(value) : value
-    })
-    return { ...given, plan: form.plan, args }
-  }
+/**
+ * Replaces `vector()` and `vector32()` of an argument or a string by the bytes of the vector, because rqlited lacks both.
+ * @returns the same object if it has no such call
+ * @throws DbClusterError `SQL_ERROR` for a value that is no vector
+ */
+export const withVectorBytes = <Given extends BoundPlan>(given: Given): Given => {
+  const form = knownFormOf(given.plan)
+  if (form === null) return given
+  const values = typedArguments(given.plan, given.args)
+  const args = form.sources.map(([index, isVector]) => {
+    const value = values[index] ?? null
+    return isVector && value !== null ? bytesOf(value) : value
+  })
+  return { ...given, plan: form.plan, args }
 }
+
+const knownFormOf = memoized((plan: StatementPlan) => formOf(plan) ?? null)
 
 const formOf = (plan: StatementPlan): Form | undefined => {
   if (!/vector/i.test(plan.sql)) return undefined

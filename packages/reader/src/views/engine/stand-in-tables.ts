@@ -1,3 +1,4 @@
+import { quoteIdentifier } from '@dbcluster/sql'
 import { OK, type Pointer } from '../../wasm/c-api.js'
 import type { SqliteInstance } from '../../wasm/instance.js'
 
@@ -74,11 +75,10 @@ export const createStandIn = (sqlite: SqliteInstance, onUse: () => void): Pointe
 const fullTextColumns = (table: string, given: readonly string[]): readonly string[] => {
   const columns = given.filter((argument) => !/^tokenize\W|^\w+\s*=/i.test(argument)).map(firstWord)
   const language = given.flatMap((argument) => /^languageid\s*=(.+)/i.exec(argument)?.[1] ?? [])
-  const hidden = [quoted(table), 'docid', language[0] ?? '__langid']
+  const hidden = [quoteIdentifier(table), 'docid', language[0] ?? '__langid']
   return [...(columns.length === 0 ? ['content'] : columns), ...hidden.map((name) => `${name} HIDDEN`)]
 }
 
 const firstWord = (argument: string): string =>
-  /^(?:(?:"[^"]*")+|(?:'[^']*')+|(?:`[^`]*`)+|\[[^\]]*\])/.exec(argument)?.[0] ?? quoted(argument.split(/\s/)[0] ?? '')
-
-const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`
+  /^(?:(?:"[^"]*")+|(?:'[^']*')+|(?:`[^`]*`)+|\[[^\]]*\])/.exec(argument)?.[0] ??
+  quoteIdentifier(argument.split(/\s/)[0] ?? '')
