@@ -7,7 +7,6 @@ import { READS, READS_OF_TRANSFERS } from './reads.js'
 /** What a gateway tells everybody, by SECURITY.md. */
 const PUBLIC_PAGES: readonly string[] = [
   '/',
-  '/assets/{file}',
   '/assets/:file',
   '/healthz',
   '/readyz',
@@ -63,7 +62,8 @@ const SILENT: Logger = { error: nothing, warn: nothing, info: nothing, debug: no
 const routesOfGateway = (): readonly string[] =>
   createGateway()({ transport: {} as never, logger: SILENT })
     .routes.filter(({ method }) => method !== 'ALL')
-    .map(({ method, path }) => `${method} ${path.replaceAll(/:(\w+)/g, '{$1}')}`)
+    // The samples of the API have the braces of OpenAPI.
+    .map(({ method, path }) => `${method} ${path.startsWith('/v1/') ? path.replaceAll(/:(\w+)/g, '{$1}') : path}`)
     // Hono lists a route once for each of its middleware.
     .filter((route, index, all) => all.indexOf(route) === index)
 
