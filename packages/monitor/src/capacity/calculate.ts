@@ -7,6 +7,7 @@ import {
   RESOURCES,
   type Resource,
 } from '@dbcluster/protocol'
+import { counted } from '../words.js'
 import { byResource, type Costs, costsOf, figuresOf, sumOf } from './costs.js'
 import { type FillInit, fill } from './fill.js'
 import { nodeLoss } from './node-loss.js'
@@ -15,7 +16,6 @@ import { type Member, membersOf, takesReplicas } from './pools.js'
 import { type CapacityFacts, countOf, type PlacedDatabase } from './report.js'
 import { measuredRequests, plannedRequests } from './store-requests.js'
 import { wakeRate } from './wake-rate.js'
-import { counted } from './words.js'
 import { zoneLoss } from './zone-loss.js'
 
 /** A disk that lasts longer counts as not growing. */

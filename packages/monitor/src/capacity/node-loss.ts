@@ -1,7 +1,7 @@
 import { type CapacityResult, type NodeCapacity, nodeLabel } from '@dbcluster/protocol'
+import { counted } from '../words.js'
 import { sumOf } from './costs.js'
 import { countOf, type PlacedDatabase } from './report.js'
-import { counted } from './words.js'
 
 type Node = Pick<NodeCapacity, 'peer_id' | 'name' | 'replicas' | 'fits'>
 

@@ -1,8 +1,8 @@
 import { type CapacityPlan, type CapacityWish, LIMITS, RESOURCES, type Resource } from '@dbcluster/protocol'
+import { counted } from '../words.js'
 import { byResource, costsOf, diskFor, type Figures } from './costs.js'
 import { type Member, takesReplicas } from './pools.js'
 import type { CapacitySettings } from './report.js'
-import { counted } from './words.js'
 
 /** A plan uses this much of each resource at most. The rest is for peaks, imports and uneven placement. */
 export const PLANNED_SHARE = 0.8

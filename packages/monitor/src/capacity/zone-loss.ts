@@ -1,6 +1,6 @@
 import type { CapacityResult } from '@dbcluster/protocol'
+import { counted } from '../words.js'
 import { type CapacityFacts, countOf } from './report.js'
-import { counted } from './words.js'
 
 /** Whether each database keeps a majority after the loss of any one zone. Undefined unless the nodes that answered are in several. */
 export const zoneLoss = ({ reports, databases }: CapacityFacts): CapacityResult['zone_loss'] => {

@@ -1,5 +1,5 @@
-import { type Condition, isSilent, measured } from './condition.js'
-import { counted } from './words.js'
+import { counted } from '../words.js'
+import { type Condition, isSilent, measured, ofEachNode } from './condition.js'
 
 const MINUTE_MS = 60_000
 const BACKUP_LATE_MAX_SECONDS = 3_600
@@ -41,21 +41,16 @@ export const BACKUPS_LATE: Condition = {
   severity: 'warning',
   threshold: BACKUP_LATE_MAX_SECONDS,
   forMs: 5 * MINUTE_MS,
-  find: (situation) =>
-    measured(situation)
-      .filter(({ backupLateMs }) => backupLateMs > 1_000 * BACKUP_LATE_MAX_SECONDS)
-      .map(({ node, backupLateMs }) => {
-        const headline = `the backups of ${situation.names.label(node)} are late`
-        const late = counted(Math.floor(backupLateMs / (60 * MINUTE_MS)), 'hour', 'hours')
-        return {
-          node,
-          headline,
-          summary: `A backup that ${situation.names.label(node)} should make is more than ${late} late.`,
-          nextStep:
-            'Look for "A backup failed" in its log. Check that it reaches the backup store, and that the store has room.',
-        }
-      }),
-  isHidden: isSilent,
+  ...ofEachNode(({ backupLateMs }, { label }) => {
+    if (backupLateMs <= 1_000 * BACKUP_LATE_MAX_SECONDS) return undefined
+    const late = counted(Math.floor(backupLateMs / (60 * MINUTE_MS)), 'hour')
+    return {
+      headline: `the backups of ${label} are late`,
+      summary: `A backup that ${label} should make is more than ${late} late.`,
+      nextStep:
+        'Look for "A backup failed" in its log. Check that it reaches the backup store, and that the store has room.',
+    }
+  }),
   ended: (node) => `The backups of ${node} are up to date again.`,
 }
 
@@ -65,19 +60,15 @@ export const HISTORY_LAGS: Condition = {
   severity: 'warning',
   threshold: HISTORY_LAG_MAX_SECONDS,
   forMs: 5 * MINUTE_MS,
-  find: (situation) =>
-    measured(situation).flatMap(({ node, history: { lagMs } = { lagMs: 0 } }) => {
-      if (lagMs <= 1_000 * HISTORY_LAG_MAX_SECONDS) return []
-      const label = situation.names.label(node)
-      return {
-        node,
-        headline: `the history that ${label} stores is behind`,
-        summary: `${label} has not stored the writes of more than ${counted(Math.floor(lagMs / MINUTE_MS), 'minute', 'minutes')} in the history.`,
-        nextStep:
-          'Look for "The history could not be stored" in its log. Check that it reaches the backup store, and that the store has room.',
-      }
-    }),
-  isHidden: isSilent,
+  ...ofEachNode(({ history: { lagMs } = { lagMs: 0 } }, { label }) => {
+    if (lagMs <= 1_000 * HISTORY_LAG_MAX_SECONDS) return undefined
+    return {
+      headline: `the history that ${label} stores is behind`,
+      summary: `${label} has not stored the writes of more than ${counted(Math.floor(lagMs / MINUTE_MS), 'minute')} in the history.`,
+      nextStep:
+        'Look for "The history could not be stored" in its log. Check that it reaches the backup store, and that the store has room.',
+    }
+  }),
   ended: (node) => `The history that ${node} stores is up to date again.`,
 }
 
@@ -87,18 +78,14 @@ export const HISTORY_HAS_GAP: Condition = {
   severity: 'warning',
   threshold: 0,
   forMs: MINUTE_MS,
-  find: (situation) =>
-    measured(situation).flatMap(({ node, history }) => {
-      if ((history?.gapAgeMs ?? GAP_SHOWN_MS) >= GAP_SHOWN_MS) return []
-      const label = situation.names.label(node)
-      return {
-        node,
-        headline: `${label} has found a gap in a history`,
-        summary: `${label} has found a gap in the history of a database within the last hour. Moments in a gap cannot be restored.`,
-        nextStep:
-          'Look for "The history has a gap" in its log, which names the database. `dbcluster db history` shows the borders of the gap.',
-      }
-    }),
-  isHidden: isSilent,
+  ...ofEachNode(({ history }, { label }) => {
+    if ((history?.gapAgeMs ?? GAP_SHOWN_MS) >= GAP_SHOWN_MS) return undefined
+    return {
+      headline: `${label} has found a gap in a history`,
+      summary: `${label} has found a gap in the history of a database within the last hour. Moments in a gap cannot be restored.`,
+      nextStep:
+        'Look for "The history has a gap" in its log, which names the database. `dbcluster db history` shows the borders of the gap.',
+    }
+  }),
   ended: (node) => `${node} has found no new gap in a history for an hour.`,
 }

@@ -1,7 +1,7 @@
 import { databaseHealth, effectiveReplicas, toldCondition, wantedReplicas } from '@dbcluster/metadata'
 import { type DatabaseRecord, finalName, type MetadataRecord, type NodeRecord } from '@dbcluster/protocol'
+import { listed } from '../words.js'
 import type { Happening } from './event-log.js'
-import { listed } from './words.js'
 
 /** What is remembered of a database, to see what its next record changes. */
 interface Known {

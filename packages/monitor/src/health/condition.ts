@@ -1,5 +1,5 @@
 import type { Problem } from '@dbcluster/protocol'
-import type { Situation, Vitals } from './situation.js'
+import type { NodeNames, Situation, Vitals } from './situation.js'
 
 /** One case in which a condition holds. */
 export interface Finding {
@@ -39,3 +39,15 @@ export const isSilent = ({ members }: Situation, node: string | undefined): bool
 /** The reports of all nodes that have sent one. */
 export const measured = ({ members }: Situation): readonly (Vitals & { readonly node: string })[] =>
   members.flatMap(({ peerId, vitals }) => (vitals === undefined ? [] : [{ node: peerId, ...vitals }]))
+
+/** The part of a condition that judges each node by its own report. A silent node hides it. */
+export const ofEachNode = (
+  find: (vitals: Vitals, node: Record<keyof NodeNames, string>) => Finding | undefined,
+): Pick<Condition, 'find' | 'isHidden'> => ({
+  find: (situation) =>
+    measured(situation).flatMap(({ node, ...vitals }) => {
+      const finding = find(vitals, { label: situation.names.label(node), argument: situation.names.argument(node) })
+      return finding === undefined ? [] : { node, ...finding }
+    }),
+  isHidden: isSilent,
+})

@@ -1,6 +1,7 @@
+import { counted, listed, percent } from '../words.js'
 import { BACKUP_STORE_WRONG, BACKUPS_LATE, HISTORY_HAS_GAP, HISTORY_LAGS } from './backup-conditions.js'
 import { CLOCK_WRONG } from './clock-wrong.js'
-import { type Condition, isSilent, measured } from './condition.js'
+import { type Condition, measured, ofEachNode } from './condition.js'
 import {
   apartFromDamage,
   COMPARISON_FAILS,
@@ -16,7 +17,6 @@ import { NETWORK_ALMOST_FULL, NETWORK_FULL } from './room-conditions.js'
 import { countIn, type Member, namesIn, type Situation } from './situation.js'
 import { WRITES_STUCK } from './stuck-writes.js'
 import { WAKES_WAIT } from './wakes-wait.js'
-import { counted, listed, percent } from './words.js'
 import { MAJORITY_IN_ONE_ZONE } from './zone-majority.js'
 
 const MINUTE_MS = 60_000
@@ -187,18 +187,14 @@ const DISK_ALMOST_FULL: Condition = {
   severity: 'warning',
   threshold: DISK_FREE_MIN,
   forMs: 5 * MINUTE_MS,
-  find: (situation) =>
-    measured(situation).flatMap(({ node, disk }) => {
-      if (disk === null || !(disk.free / disk.size < DISK_FREE_MIN)) return []
-      const { label, argument } = situation.names
-      return {
-        node,
-        headline: `the disk of ${label(node)} is almost full`,
-        summary: `The disk of ${label(node)} has ${percent(disk.free / disk.size)} free space left.`,
-        nextStep: `Free some space, use a larger disk, or run \`dbcluster node drain ${argument(node)}\`. With less than 16 MiB the node stops its replicas.`,
-      }
-    }),
-  isHidden: isSilent,
+  ...ofEachNode(({ disk }, { label, argument }) => {
+    if (disk === null || !(disk.free / disk.size < DISK_FREE_MIN)) return undefined
+    return {
+      headline: `the disk of ${label} is almost full`,
+      summary: `The disk of ${label} has ${percent(disk.free / disk.size)} free space left.`,
+      nextStep: `Free some space, use a larger disk, or run \`dbcluster node drain ${argument}\`. With less than 16 MiB the node stops its replicas.`,
+    }
+  }),
   ended: (node) => `The disk of ${node} has enough free space again.`,
 }
 

@@ -1,7 +1,7 @@
 import type { DamagedDatabase } from '@dbcluster/protocol'
-import { type Condition, isSilent, measured } from './condition.js'
+import { counted, listed } from '../words.js'
+import { type Condition, ofEachNode } from './condition.js'
 import type { DatabaseState, Situation } from './situation.js'
-import { counted, listed } from './words.js'
 
 const MINUTE_MS = 60_000
 const HOUR_MS = 60 * MINUTE_MS
@@ -61,7 +61,7 @@ export const REPLICAS_DIFFER: Condition = {
   find: (situation) => {
     const databases = inState(situation, 'differing')
     if (databases.length === 0) return []
-    const what = `replicas of ${counted(databases.length, 'database', 'databases')} differ`
+    const what = `replicas of ${counted(databases.length, 'database')} differ`
     return [
       {
         databases,
@@ -85,7 +85,7 @@ export const COMPARISON_FAILS: Condition = {
   find: (situation) => {
     const databases = inState(situation, 'uncompared')
     if (databases.length === 0) return []
-    const what = `replicas of ${counted(databases.length, 'database', 'databases')} cannot be compared`
+    const what = `replicas of ${counted(databases.length, 'database')} cannot be compared`
     return [
       {
         databases,
@@ -105,18 +105,14 @@ export const DAMAGE_FOUND: Condition = {
   severity: 'warning',
   threshold: 0,
   forMs: MINUTE_MS,
-  find: (situation) =>
-    measured(situation).flatMap(({ node, scrub }) => {
-      if ((scrub.damageAgeMs ?? DAMAGE_SHOWN_MS) >= DAMAGE_SHOWN_MS) return []
-      const { label, argument } = situation.names
-      return {
-        node,
-        headline: `${label(node)} has found damage`,
-        summary: `${label(node)} has found a damaged file within the last hour.`,
-        nextStep: `\`dbcluster scrub --status\` lists the repairs, and \`dbcluster scrub\` looks for more damage. Check the disk and memory of that machine. If damage recurs, run \`dbcluster node drain ${argument(node)}\`.`,
-      }
-    }),
-  isHidden: isSilent,
+  ...ofEachNode(({ scrub }, { label, argument }) => {
+    if ((scrub.damageAgeMs ?? DAMAGE_SHOWN_MS) >= DAMAGE_SHOWN_MS) return undefined
+    return {
+      headline: `${label} has found damage`,
+      summary: `${label} has found a damaged file within the last hour.`,
+      nextStep: `\`dbcluster scrub --status\` lists the repairs, and \`dbcluster scrub\` looks for more damage. Check the disk and memory of that machine. If damage recurs, run \`dbcluster node drain ${argument}\`.`,
+    }
+  }),
   ended: (node) => `${node} has found no new damage for an hour.`,
 }
 
@@ -126,19 +122,15 @@ export const SCRUB_OVERDUE: Condition = {
   severity: 'warning',
   threshold: 1,
   forMs: HOUR_MS,
-  find: (situation) =>
-    measured(situation).flatMap(({ node, scrub }) => {
-      if (scrub.intervalMs === 0 || scrub.ageMs <= scrub.intervalMs) return []
-      const label = situation.names.label(node)
-      const which = scrub.unverified > 0 ? counted(scrub.unverified, 'replica', 'replicas') : 'all its replicas'
-      return {
-        node,
-        headline: `the scrub of ${label} is overdue`,
-        summary: `${label} has not verified ${which} within \`database.scrub_interval\`.`,
-        nextStep:
-          'Run `dbcluster scrub`, which works at full speed and names what it cannot verify. If the routine scrub is too slow for this much data, raise the interval.',
-      }
-    }),
-  isHidden: isSilent,
+  ...ofEachNode(({ scrub }, { label }) => {
+    if (scrub.intervalMs === 0 || scrub.ageMs <= scrub.intervalMs) return undefined
+    const which = scrub.unverified > 0 ? counted(scrub.unverified, 'replica') : 'all its replicas'
+    return {
+      headline: `the scrub of ${label} is overdue`,
+      summary: `${label} has not verified ${which} within \`database.scrub_interval\`.`,
+      nextStep:
+        'Run `dbcluster scrub`, which works at full speed and names what it cannot verify. If the routine scrub is too slow for this much data, raise the interval.',
+    }
+  }),
   ended: (node) => `${node} has verified all its replicas.`,
 }

@@ -1,7 +1,8 @@
 /** Conditions about copies of whole machines: disks that went back to a snapshot, and clones. */
+
+import { counted } from '../words.js'
 import { type Condition, isSilent, measured } from './condition.js'
 import type { Situation } from './situation.js'
-import { counted } from './words.js'
 
 const MINUTE_MS = 60_000
 /** Nothing ends a set-back of backups. It is a problem for this long. */

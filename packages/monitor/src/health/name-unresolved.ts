@@ -1,4 +1,4 @@
-import { type Condition, isSilent, measured } from './condition.js'
+import { type Condition, ofEachNode } from './condition.js'
 
 /** A node advertises a name that it cannot resolve itself. */
 export const NAME_UNRESOLVED: Condition = {
@@ -6,17 +6,13 @@ export const NAME_UNRESOLVED: Condition = {
   severity: 'warning',
   threshold: 0,
   forMs: 60_000,
-  find: (situation) =>
-    measured(situation).flatMap(({ node, unresolvedName }) => {
-      if (unresolvedName === undefined) return []
-      const label = situation.names.label(node)
-      return {
-        node,
-        headline: `the address of ${label} does not resolve`,
-        summary: `${label} advertises the name ${unresolvedName}, which does not resolve. Its replicas cannot be reached.`,
-        nextStep: 'Add the name to DNS, or correct `node.advertise_address` and restart the node.',
-      }
-    }),
-  isHidden: isSilent,
+  ...ofEachNode(({ unresolvedName }, { label }) => {
+    if (unresolvedName === undefined) return undefined
+    return {
+      headline: `the address of ${label} does not resolve`,
+      summary: `${label} advertises the name ${unresolvedName}, which does not resolve. Its replicas cannot be reached.`,
+      nextStep: 'Add the name to DNS, or correct `node.advertise_address` and restart the node.',
+    }
+  }),
   ended: (node) => `The address of ${node} resolves again.`,
 }

@@ -1,8 +1,8 @@
 import type { OverviewResult } from '@dbcluster/protocol'
+import { counted, listed } from '../words.js'
 import { measured } from './condition.js'
 import { type Found, toProblem } from './problems.js'
 import type { Situation } from './situation.js'
-import { counted, listed } from './words.js'
 
 /** Problems that the sentence names. */
 const HEADLINES_MAX = 2
@@ -15,10 +15,7 @@ export const overviewOf = (situation: Situation, found: readonly Found[]): Omit<
   const databases = countDatabases(situation)
   const headlines = found.flatMap(({ headline }) => headline ?? [])
   const more = headlines.length - HEADLINES_MAX
-  const wrong = [
-    ...headlines.slice(0, HEADLINES_MAX),
-    ...(more > 0 ? [counted(more, 'more problem', 'more problems')] : []),
-  ]
+  const wrong = [...headlines.slice(0, HEADLINES_MAX), ...(more > 0 ? [counted(more, 'more problem')] : [])]
   // A node that is not admitted may know few of the databases, or none.
   const counts = waiting === undefined ? [describeCounts(databases)] : []
   const clauses = found[0]?.headline === undefined ? [...counts, ...wrong] : [...wrong, ...counts]

@@ -1,7 +1,7 @@
 import type { OverviewResult } from '@dbcluster/protocol'
-import { type Condition, isSilent, measured } from './condition.js'
+import { counted } from '../words.js'
+import { type Condition, measured, ofEachNode } from './condition.js'
 import type { Situation } from './situation.js'
-import { counted } from './words.js'
 
 const MINUTE_MS = 60_000
 const LATE_MAX_SECONDS = 86_400
@@ -12,22 +12,16 @@ export const RESTORE_TEST_FAILED: Condition = {
   severity: 'warning',
   threshold: 0,
   forMs: MINUTE_MS,
-  find: (situation) =>
-    measured(situation).flatMap(({ node, restoreTests }) => {
-      const [last, ...others] = restoreTests?.failed.toReversed() ?? []
-      if (last === undefined) return []
-      const more =
-        others.length === 0
-          ? ''
-          : ` So did the tests of ${counted(others.length, 'other database', 'other databases')}.`
-      return {
-        node,
-        headline: `a test of a restore has failed on ${situation.names.label(node)}`,
-        summary: `The test of a restore of ${last.name} failed on ${situation.names.label(node)}: ${last.fault}.${more}`,
-        nextStep: `Run \`dbcluster backup now ${last.name}\`. Then \`dbcluster backup check ${last.name}\` lists what is still damaged.`,
-      }
-    }),
-  isHidden: isSilent,
+  ...ofEachNode(({ restoreTests }, { label }) => {
+    const [last, ...others] = restoreTests?.failed.toReversed() ?? []
+    if (last === undefined) return undefined
+    const more = others.length === 0 ? '' : ` So did the tests of ${counted(others.length, 'other database')}.`
+    return {
+      headline: `a test of a restore has failed on ${label}`,
+      summary: `The test of a restore of ${last.name} failed on ${label}: ${last.fault}.${more}`,
+      nextStep: `Run \`dbcluster backup now ${last.name}\`. Then \`dbcluster backup check ${last.name}\` lists what is still damaged.`,
+    }
+  }),
   ended: (node) => `The tests of restores pass again on ${node}.`,
 }
 
@@ -37,17 +31,15 @@ export const RESTORE_TEST_LATE: Condition = {
   severity: 'warning',
   threshold: LATE_MAX_SECONDS,
   forMs: 5 * MINUTE_MS,
-  find: (situation) =>
-    measured(situation)
-      .filter(({ restoreTests }) => (restoreTests?.lateMs ?? 0) > 1_000 * LATE_MAX_SECONDS)
-      .map(({ node }) => ({
-        node,
-        headline: `${situation.names.label(node)} cannot test restores`,
-        summary: `${situation.names.label(node)} has been unable to finish a test of a restore for more than a day.`,
-        nextStep:
-          'Look for "A test of a restore could not be finished" in its log. Check that it may read from the backup store.',
-      })),
-  isHidden: isSilent,
+  ...ofEachNode(({ restoreTests }, { label }) => {
+    if ((restoreTests?.lateMs ?? 0) <= 1_000 * LATE_MAX_SECONDS) return undefined
+    return {
+      headline: `${label} cannot test restores`,
+      summary: `${label} has been unable to finish a test of a restore for more than a day.`,
+      nextStep:
+        'Look for "A test of a restore could not be finished" in its log. Check that it may read from the backup store.',
+    }
+  }),
   ended: (node) => `${node} tests restores again.`,
 }
 

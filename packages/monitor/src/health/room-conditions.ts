@@ -1,5 +1,5 @@
+import { counted } from '../words.js'
 import type { Condition } from './condition.js'
-import { counted } from './words.js'
 
 const MINUTE_MS = 60_000
 const FREE_SHARE_MIN = 0.1
@@ -30,7 +30,7 @@ export const NETWORK_ALMOST_FULL: Condition = {
   forMs: 5 * MINUTE_MS,
   find: ({ room }) => {
     if (room === undefined || room.databases === 0 || room.share > FREE_SHARE_MIN) return []
-    const summary = `\`database.max_databases\` leaves room for ${counted(room.databases, 'more database', 'more databases')}.`
+    const summary = `\`database.max_databases\` leaves room for ${counted(room.databases, 'more database')}.`
     return [{ headline: 'the network is almost full', summary, nextStep: NEXT_STEP }]
   },
   isHidden: ({ room }) => room === undefined || room.databases === 0,

@@ -1,6 +1,6 @@
+import { counted, listed } from '../words.js'
 import { type Condition, measured } from './condition.js'
 import { namesIn } from './situation.js'
-import { counted, listed } from './words.js'
 
 /** By then, the default time limit of the write's request has passed. */
 const STUCK_AFTER_MS = 30_000
@@ -26,7 +26,7 @@ export const WRITES_STUCK: Condition = {
     if (found.length === 0) return []
     const stuckNames = namesIn(found)
     const nodes = [...new Set(found.flatMap(({ stuck }) => stuck?.on ?? []))].map(names.label).sort()
-    const what = `writes of ${counted(found.length, 'database', 'databases')} are stuck`
+    const what = `writes of ${counted(found.length, 'database')} are stuck`
     return [
       {
         databases: stuckNames,

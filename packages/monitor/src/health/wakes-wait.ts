@@ -1,5 +1,5 @@
-import { type Condition, isSilent, measured } from './condition.js'
-import { counted } from './words.js'
+import { counted } from '../words.js'
+import { type Condition, ofEachNode } from './condition.js'
 
 const WAIT_MAX_SECONDS = 3
 
@@ -10,19 +10,15 @@ export const WAKES_WAIT: Condition = {
   threshold: WAIT_MAX_SECONDS,
   forMs: 60_000,
   appStep: 'Send refused writes again after `Retry-After`, and tell the operator of the network.',
-  find: (situation) =>
-    measured(situation).flatMap(({ node, wakes }) => {
-      if (wakes.waitMs <= 1_000 * WAIT_MAX_SECONDS) return []
-      const name = situation.names.label(node)
-      const waiting = counted(wakes.waiting, 'database waits', 'databases wait')
-      return {
-        node,
-        headline: `too many databases are waking on ${name}`,
-        summary: `${waiting} to wake on ${name}, so a write to a sleeping database takes about ${Math.round(wakes.waitMs / 1_000)} s, or is refused.`,
-        nextStep:
-          'Raise `database.hibernation_timeout`, so that fewer databases have to wake, or add nodes. `dbcluster capacity` shows the rate of wakes.',
-      }
-    }),
-  isHidden: isSilent,
+  ...ofEachNode(({ wakes }, { label }) => {
+    if (wakes.waitMs <= 1_000 * WAIT_MAX_SECONDS) return undefined
+    const waiting = counted(wakes.waiting, 'database waits', 'databases wait')
+    return {
+      headline: `too many databases are waking on ${label}`,
+      summary: `${waiting} to wake on ${label}, so a write to a sleeping database takes about ${Math.round(wakes.waitMs / 1_000)} s, or is refused.`,
+      nextStep:
+        'Raise `database.hibernation_timeout`, so that fewer databases have to wake, or add nodes. `dbcluster capacity` shows the rate of wakes.',
+    }
+  }),
   ended: (node) => `Databases wake without delay again on ${node}.`,
 }

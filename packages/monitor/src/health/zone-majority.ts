@@ -1,8 +1,8 @@
 import { effectiveReplicas } from '@dbcluster/metadata'
 import type { NodeRecord } from '@dbcluster/protocol'
 import type { GroupPart } from '../census.js'
+import { counted, listed } from '../words.js'
 import type { Condition } from './condition.js'
-import { counted, listed } from './words.js'
 
 /** The loss of one zone would stop some databases. */
 export const MAJORITY_IN_ONE_ZONE: Condition = {

@@ -1,4 +1,4 @@
-import { Counter, Gauge, type Registry } from 'prom-client'
+import type { Instruments } from './instruments.js'
 
 /** A node's places for awake replicas. */
 export interface PlacesStatus {
@@ -14,49 +14,25 @@ export interface PlacesStatus {
 
 /** Adds the metrics of a node's places and wakes. */
 export const registerPlaces = (
-  registry: Registry,
+  { gauge, total }: Instruments,
   places: () => PlacesStatus | undefined,
   refusals: () => number,
 ): void => {
-  const registers = [registry]
-  const gauge = (name: string, help: string, value: () => number | undefined): Gauge =>
-    new Gauge({
-      name,
-      help,
-      registers,
-      collect() {
-        this.set(value() ?? 0)
-      },
-    })
-  gauge('dbcluster_node_max_awake', 'Places of this node for awake replicas', () => places()?.max)
-  gauge('dbcluster_node_awake', 'Places of this node that replicas hold', () => places()?.used)
+  gauge('dbcluster_node_max_awake', 'Places of this node for awake replicas', () => places()?.max ?? 0)
+  gauge('dbcluster_node_awake', 'Places of this node that replicas hold', () => places()?.used ?? 0)
   gauge(
     'dbcluster_node_wakes_waiting',
     'Replicas that wait for a place or a turn on this node',
-    () => places()?.waiting,
+    () => places()?.waiting ?? 0,
   )
   gauge(
     'dbcluster_node_wake_wait_seconds',
     'Expected wait of a sleeping database for its turn to wake',
     () => (places()?.turns?.waitMs ?? 0) / 1_000,
   )
-  new Counter({
-    name: 'dbcluster_node_wakes_refused_total',
-    help: 'Requests that this node has refused with DATABASE_WAKING',
-    registers,
-    collect() {
-      this.reset()
-      this.inc(refusals())
-    },
-  })
-  new Counter({
-    name: 'dbcluster_node_evictions_total',
-    help: 'Replicas that this node put to sleep to free a place, by reason',
-    labelNames: ['reason'],
-    registers,
-    collect() {
-      this.reset()
-      for (const [reason, count] of Object.entries(places()?.evictions ?? {})) this.inc({ reason }, count)
-    },
+  total('dbcluster_node_wakes_refused_total', 'Requests that this node has refused with DATABASE_WAKING', refusals)
+  total('dbcluster_node_evictions_total', 'Replicas that this node put to sleep to free a place, by reason', {
+    label: 'reason',
+    read: () => Object.entries(places()?.evictions ?? {}),
   })
 }

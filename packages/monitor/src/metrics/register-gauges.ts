@@ -1,9 +1,10 @@
 import type { NodeInfo, StoreRequests } from '@dbcluster/protocol'
-import { Counter, Gauge, type Registry } from 'prom-client'
+import { Gauge, type Registry } from 'prom-client'
 import type { RestoreTestsStatus } from '../health/situation.js'
 import { DATABASE_LABELS_MAX, type DatabaseLabels } from './database-labels.js'
+import { instrumentsOf } from './instruments.js'
 import { type PlacesStatus, registerPlaces } from './place-metrics.js'
-import type { ScrubGauges } from './scrub-metrics.js'
+import { registerScrubMetrics, type ScrubGauges } from './scrub-metrics.js'
 
 /** How the databases of the whole network are, as one node sees it. */
 export interface DatabasesHealth {
@@ -86,16 +87,8 @@ export interface NodeGauges {
 
 /** Adds the gauges of a node to its metrics. */
 export const registerGauges = (registry: Registry, gauges: NodeGauges, labels: DatabaseLabels): void => {
-  const registers = [registry]
-  const gauge = (name: string, help: string, value: () => number | Promise<number>): Gauge =>
-    new Gauge({
-      name,
-      help,
-      registers,
-      async collect() {
-        this.set(await value())
-      },
-    })
+  const instruments = instrumentsOf(registry)
+  const { gauge, total } = instruments
   gauge('dbcluster_node_databases', 'Databases that this node knows of', gauges.databases)
   gauge(
     'dbcluster_node_databases_unavailable',
@@ -139,7 +132,7 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labels: D
     Number(gauges.admitted()),
   )
   gauge('dbcluster_node_network_level', 'The level in use. It rises when all members are upgraded', gauges.level)
-  registerPlaces(registry, gauges.places, gauges.wakesRefused)
+  registerPlaces(instruments, gauges.places, gauges.wakesRefused)
   gauge('dbcluster_node_members', 'Members of the network, this node included', gauges.members)
   gauge('dbcluster_node_connected_nodes', 'Other members that this node is connected to', gauges.connectedNodes)
   gauge(
@@ -185,31 +178,21 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labels: D
   gauge('dbcluster_node_backup_store_wrong', '1 while the backup store lacks the id that this node remembers', () =>
     Number(gauges.backups().store?.isWrong === true),
   )
-  new Counter({
-    name: 'dbcluster_node_backup_store_requests_total',
-    help: 'Requests of this node to the bucket for backups, with their repetitions',
-    labelNames: ['kind'],
-    registers,
-    collect() {
-      this.reset()
-      for (const [kind, count] of Object.entries(gauges.backups().requests ?? {})) this.inc({ kind }, count)
+  total(
+    'dbcluster_node_backup_store_requests_total',
+    'Requests of this node to the bucket for backups, with their repetitions',
+    {
+      label: 'kind',
+      read: () => Object.entries(gauges.backups().requests ?? {}),
     },
-  })
+  )
   gauge(
     'dbcluster_node_history_lag_seconds',
     'Age of the oldest write that this node has not stored in the history',
     () => (gauges.backups().history?.lagMs ?? 0) / 1_000,
   )
-  const ofHistory = (name: string, help: string, field: 'gaps' | 'segments' | 'storedBytes'): Counter =>
-    new Counter({
-      name,
-      help,
-      registers,
-      collect() {
-        this.reset()
-        this.inc(gauges.backups().history?.[field] ?? 0)
-      },
-    })
+  const ofHistory = (name: string, help: string, field: 'gaps' | 'segments' | 'storedBytes'): void =>
+    total(name, help, () => gauges.backups().history?.[field] ?? 0)
   ofHistory('dbcluster_node_history_gaps_total', 'Gaps that this node found in the histories that it stores', 'gaps')
   ofHistory('dbcluster_node_history_segments_total', 'Segments of histories that this node stored', 'segments')
   ofHistory('dbcluster_node_history_stored_bytes_total', 'Compressed size of those segments', 'storedBytes')
@@ -231,42 +214,33 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labels: D
   gauge('dbcluster_node_balancing', '1 while the balancer has replicas to move away from this node, else 0', () =>
     Number((gauges.placement()?.balancer ?? 'off') !== 'off'),
   )
-  new Gauge({
-    name: 'dbcluster_node_repairs',
-    help: 'Databases in the repair queue of this node, by state. Each is counted by one node',
-    labelNames: ['state'],
-    registers,
-    collect() {
+  gauge('dbcluster_node_repairs', 'Databases in the repair queue of this node, by state. Each is counted by one node', {
+    label: 'state',
+    read: () => {
       const repairs = gauges.placement()?.repairs
-      for (const state of ['waiting', 'running', 'stuck', 'done'] as const) this.set({ state }, repairs?.[state] ?? 0)
+      return (['waiting', 'running', 'stuck', 'done'] as const).map((state) => [state, repairs?.[state] ?? 0] as const)
     },
   })
   new Gauge({
     name: 'dbcluster_node_info',
     help: 'Always 1. The labels have the release of this node, the newest level that it knows, and its rqlite',
     labelNames: ['version', 'level', 'rqlite_version'],
-    registers,
+    registers: [registry],
   }).set(gauges.versions(), 1)
-  new Gauge({
-    name: 'dbcluster_node_replicas',
-    help: 'Replicas placed on this node, by status',
-    labelNames: ['status'],
-    registers,
-    collect() {
-      this.reset()
-      for (const [status, count] of gauges.replicas()) this.set({ status }, count)
-    },
+  gauge('dbcluster_node_replicas', 'Replicas placed on this node, by status', {
+    label: 'status',
+    read: gauges.replicas,
   })
-  new Gauge({
-    name: 'dbcluster_node_database_size_bytes',
-    help: 'Disk space of the replicas on this node, by database, logs and snapshots included',
-    labelNames: ['database'],
-    registers,
-    async collect() {
-      const sizes = await gauges.sizes(labels.databases)
-      this.reset()
-      for (const [at, [database, bytes]] of [...sizes].entries())
-        this.inc({ database: at < DATABASE_LABELS_MAX ? database : 'other' }, bytes)
+  gauge(
+    'dbcluster_node_database_size_bytes',
+    'Disk space of the replicas on this node, by database, logs and snapshots included',
+    {
+      label: 'database',
+      read: async () =>
+        [...(await gauges.sizes(labels.databases))].map(
+          ([database, bytes], at) => [at < DATABASE_LABELS_MAX ? database : 'other', bytes] as const,
+        ),
     },
-  })
+  )
+  registerScrubMetrics(instruments, gauges.scrub)
 }

@@ -1,6 +1,6 @@
 import type { DamagedDatabase } from '@dbcluster/protocol'
-import { Counter, Gauge, type Registry } from 'prom-client'
 import type { ScrubVitals } from '../health/situation.js'
+import type { Instruments } from './instruments.js'
 
 /** What the metrics of the scrub are read from. Counts are since the start of the node. */
 export type ScrubGauges = () => ScrubVitals & {
@@ -14,27 +14,7 @@ export type ScrubGauges = () => ScrubVitals & {
 const STATES = ['repairing', 'no_majority', 'no_sound_copy', 'differing', 'uncompared'] as const
 
 /** Adds the metrics of the scrub and of damage. */
-export const registerScrubMetrics = (registry: Registry, read: ScrubGauges): void => {
-  const registers = [registry]
-  const gauge = (name: string, help: string, value: () => number): Gauge =>
-    new Gauge({
-      name,
-      help,
-      registers,
-      collect() {
-        this.set(value())
-      },
-    })
-  const counter = (about: { name: string; help: string }, label: string, field: 'visits' | 'found'): Counter =>
-    new Counter({
-      ...about,
-      labelNames: [label],
-      registers,
-      collect() {
-        this.reset()
-        for (const [value, count] of Object.entries(read()[field])) this.inc({ [label]: value }, count)
-      },
-    })
+export const registerScrubMetrics = ({ gauge, total }: Instruments, read: ScrubGauges): void => {
   gauge(
     'dbcluster_node_scrub_age_seconds',
     'For how long some replica on this node may not have been verified',
@@ -50,27 +30,27 @@ export const registerScrubMetrics = (registry: Registry, read: ScrubGauges): voi
     'Replicas on this node that the last pass of the scrub could not verify',
     () => read().unverified,
   )
-  counter(
-    { name: 'dbcluster_node_scrub_visits_total', help: 'Visits of replicas on this node by the scrub, by verdict' },
-    'verdict',
-    'visits',
-  )
-  counter(
-    {
-      name: 'dbcluster_node_damage_found_total',
-      help: 'Damage that this node found: a file that it mended, or a damaged replica',
-    },
-    'kind',
-    'found',
-  )
-  new Gauge({
-    name: 'dbcluster_node_databases_damaged',
-    help: 'Databases of the network with a damaged replica, or with replicas that differ or cannot be compared, by state',
-    labelNames: ['state'],
-    registers,
-    collect() {
-      const { damaged } = read()
-      for (const state of STATES) this.set({ state }, damaged.filter((one) => one.state === state).length)
-    },
+  total('dbcluster_node_scrub_visits_total', 'Visits of replicas on this node by the scrub, by verdict', {
+    label: 'verdict',
+    read: () => Object.entries(read().visits),
   })
+  total(
+    'dbcluster_node_damage_found_total',
+    'Damage that this node found: a file that it mended, or a damaged replica',
+    {
+      label: 'kind',
+      read: () => Object.entries(read().found),
+    },
+  )
+  gauge(
+    'dbcluster_node_databases_damaged',
+    'Databases of the network with a damaged replica, or with replicas that differ or cannot be compared, by state',
+    {
+      label: 'state',
+      read: () => {
+        const { damaged } = read()
+        return STATES.map((state) => [state, damaged.filter((one) => one.state === state).length] as const)
+      },
+    },
+  )
 }

@@ -1,4 +1,4 @@
-import { Counter, Gauge, type Registry } from 'prom-client'
+import type { Instruments } from './instruments.js'
 
 const PAGE_KINDS = ['changes', 'export', 'bridge'] as const
 
@@ -8,30 +8,18 @@ export type SyncTotals = () => { readonly logs: number; readonly bytes: number }
 export type CountSync = (kind: (typeof PAGE_KINDS)[number] | 'comparison', count: number) => void
 
 /** Adds the metrics of embedded replicas. */
-export const registerSyncMetrics = (registry: Registry, totals: SyncTotals): CountSync => {
-  const registers = [registry]
-  const gauge = (name: string, help: string, read: () => number): Gauge =>
-    new Gauge({
-      name,
-      help,
-      registers,
-      collect() {
-        this.set(read())
-      },
-    })
+export const registerSyncMetrics = ({ gauge, counter }: Instruments, totals: SyncTotals): CountSync => {
   gauge('dbcluster_sync_logs', 'Databases whose embedded replicas sync from this node', () => totals().logs)
   gauge('dbcluster_sync_log_bytes', 'Size of the logs of pages on this node', () => totals().bytes)
-  const pages = new Counter({
-    name: 'dbcluster_sync_pages_total',
-    help: 'Pages that this node sent to embedded replicas: changes, first files (export), and whole files again (bridge)',
-    labelNames: ['kind'],
-    registers,
-  })
+  const pages = counter(
+    'dbcluster_sync_pages_total',
+    'Pages that this node sent to embedded replicas: changes, first files (export), and whole files again (bridge)',
+    ['kind'],
+  )
   for (const kind of PAGE_KINDS) pages.inc({ kind }, 0)
-  const comparisons = new Counter({
-    name: 'dbcluster_sync_comparisons_total',
-    help: 'Syncs for which this node had to read the whole database',
-    registers,
-  })
+  const comparisons = counter(
+    'dbcluster_sync_comparisons_total',
+    'Syncs for which this node had to read the whole database',
+  )
   return (kind, count) => (kind === 'comparison' ? comparisons.inc(count) : pages.inc({ kind }, count))
 }

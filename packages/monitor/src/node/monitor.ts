@@ -1,13 +1,12 @@
 import type { MonitorOperation } from '@dbcluster/protocol'
 import { OLDEST_LEVEL } from '@dbcluster/protocol'
-import { recentSetBacks } from '../health/disk-conditions.js'
 import { REPORT_PROTOCOL, Reports } from '../reports.js'
 import { watchCapacity } from './capacity.js'
-import { stuckWritesOf, watchHealth } from './health.js'
+import { watchHealth } from './health.js'
 import { nodeGauges } from './node-gauges.js'
 import type { MonitorComponents, MonitorPart } from './part.js'
 import { type ScrubPart, watchScrub } from './scrub.js'
-import { hostedActivity, type UsagePart, type UsageSources, watchUsage } from './usage.js'
+import { type UsagePart, type UsageSources, watchUsage } from './usage.js'
 
 /** The monitor of a node. */
 export interface Monitor extends MonitorPart<MonitorOperation['op']>, Pick<UsagePart, 'counter' | 'ledger'> {}
@@ -44,28 +43,7 @@ export const createMonitor = (given: MonitorComponents, sources: UsageSources): 
     },
     start: () => {
       for (const part of parts) part.start()
-      const { diskBytes } = hostedActivity(watched)
-      const { replicationFactor } = given.config.database
-      given.metrics.watch({
-        ...nodeGauges({
-          ...given,
-          census: health.census,
-          diskBytes,
-          dataDir: given.config.node.dataDir,
-          replicationFactor,
-        }),
-        diskCopies: () => ({
-          old: given.coordinator.doubtedMembers?.old.length ?? 0,
-          cloned: given.coordinator.doubtedMembers?.cloned.length ?? 0,
-          setBacks: recentSetBacks(given.backups?.status().setBacks, given.clock.nowMs()),
-        }),
-        restoreTests: () => given.restoreTests?.status(),
-        clockSkewMs: () => given.clock.skewMs,
-        isNameUnresolved: () => given.ownName.unresolved !== undefined,
-        scrub: scrub.gauges,
-        wakesRefused: () => given.gates.refusals,
-        stuckWrites: () => stuckWritesOf(watched, health.census).length,
-      })
+      given.metrics.watch(nodeGauges(watched, health.census, scrub.gauges))
     },
     stop: async () => {
       for (const part of parts) await part.stop()

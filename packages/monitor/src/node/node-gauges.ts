@@ -2,46 +2,21 @@ import { diskSpace } from '@dbcluster/base'
 import { databaseHealth, toldCondition } from '@dbcluster/metadata'
 import { LEVEL } from '@dbcluster/protocol'
 import { type Census, namesOf } from '../census.js'
+import { recentSetBacks } from '../health/disk-conditions.js'
 import { roomOf } from '../health/room.js'
 import { groupsInOneZone } from '../health/zone-majority.js'
 import { DATABASE_LABELS_MAX } from '../metrics/database-labels.js'
 import type { DatabasesHealth, NodeGauges } from '../metrics/register-gauges.js'
+import type { ScrubGauges } from '../metrics/scrub-metrics.js'
+import { stuckWritesOf } from './health.js'
 import type { Watched } from './part.js'
-
-/** What the gauges of one node are read from. */
-export interface GaugeSources extends Pick<Watched, 'backups' | 'version' | 'rqliteVersion'> {
-  readonly coordinator: Pick<Watched['coordinator'], 'roster' | 'admitted' | 'level' | 'places' | 'nodes'>
-  readonly census: Census
-  readonly network: Pick<Watched['network'], 'peerId' | 'connectedPeers' | 'health' | 'stats'>
-  /** Returns the size of a replica's directory in bytes. */
-  readonly diskBytes: (name: string) => Promise<number>
-  readonly dataDir: string
-  /** The replication factor of new databases. */
-  readonly replicationFactor: number
-}
-
-/** The gauges that the monitor adds from its other parts. */
-type OtherGauge =
-  | 'diskCopies'
-  | 'restoreTests'
-  | 'clockSkewMs'
-  | 'isNameUnresolved'
-  | 'scrub'
-  | 'wakesRefused'
-  | 'stuckWrites'
+import { hostedActivity } from './usage.js'
 
 /** The gauges of one node. They read only local state, so a scrape is quick, and works while other nodes are down. */
-export const nodeGauges = ({
-  coordinator,
-  census,
-  network,
-  diskBytes,
-  dataDir,
-  version,
-  rqliteVersion,
-  backups,
-  replicationFactor,
-}: GaugeSources): Omit<NodeGauges, OtherGauge> => {
+export const nodeGauges = (watched: Watched, census: Census, scrub: ScrubGauges): NodeGauges => {
+  const { config, coordinator, network, backups, clock } = watched
+  const { diskBytes } = hostedActivity(watched)
+  const members = (): readonly string[] => coordinator.roster?.members.map(({ peerId }) => peerId) ?? []
   /** The local replicas whose size is reported. A node with over `DATABASE_LABELS_MAX` replicas reports only the awake or recently used ones. */
   const measured = (used: readonly string[]): readonly string[] => {
     const groups = census.groupsOn(network.peerId)
@@ -53,29 +28,39 @@ export const nodeGauges = ({
     databases: () => census.size,
     behind: () => census.stamps.behind().length,
     inOneZone: () => {
-      const members = coordinator.roster?.members.map(({ peerId }) => peerId) ?? []
-      const groups = groupsInOneZone(census.groups(), coordinator.nodes(), members)
+      const groups = groupsInOneZone(census.groups(), coordinator.nodes(), members())
       return groups.reduce((sum, { names }) => sum + names.size, 0)
     },
-    health: () => healthOf({ coordinator, census, network }),
+    health: () => healthOf(watched, census),
     sizes: async (used = []) =>
       new Map(await Promise.all(measured(used).map(async (name) => [name, await diskBytes(name)] as const))),
     disk: async () => {
-      const { freeBytes, totalBytes } = await diskSpace(dataDir)
+      const { freeBytes, totalBytes } = await diskSpace(config.node.dataDir)
       return { free: freeBytes, size: totalBytes }
     },
-    room: () => {
-      const members = coordinator.roster?.members.map(({ peerId }) => peerId) ?? []
-      return coordinator.admitted ? roomOf(coordinator.nodes(), members, replicationFactor)?.share : undefined
-    },
+    room: () =>
+      coordinator.admitted
+        ? roomOf(coordinator.nodes(), members(), config.database.replicationFactor)?.share
+        : undefined,
+    diskCopies: () => ({
+      old: coordinator.doubtedMembers?.old.length ?? 0,
+      cloned: coordinator.doubtedMembers?.cloned.length ?? 0,
+      setBacks: recentSetBacks(backups?.status().setBacks, clock.nowMs()),
+    }),
+    restoreTests: () => watched.restoreTests?.status(),
+    clockSkewMs: () => clock.skewMs,
+    isNameUnresolved: () => watched.ownName.unresolved !== undefined,
+    scrub,
+    wakesRefused: () => watched.gates.refusals,
+    stuckWrites: () => stuckWritesOf(watched, census).length,
     places: () => coordinator.places,
     admitted: () => coordinator.admitted,
     level: () => coordinator.level,
-    versions: () => ({ version, level: LEVEL, rqlite_version: rqliteVersion }),
-    members: () => coordinator.roster?.members.length ?? 0,
+    versions: () => ({ version: watched.version, level: LEVEL, rqlite_version: watched.rqliteVersion }),
+    members: () => members().length,
     connectedNodes: () => {
       const connected = new Set(network.connectedPeers())
-      return coordinator.roster?.members.filter(({ peerId }) => connected.has(peerId)).length ?? 0
+      return members().filter((peerId) => connected.has(peerId)).length
     },
     backups: () => backups?.status() ?? { failing: 0, failures: 0, lateMs: 0 },
     guestsDisconnected: () => network.stats().guestsDisconnected,
@@ -91,11 +76,7 @@ export const nodeGauges = ({
   }
 }
 
-const healthOf = ({
-  coordinator,
-  census,
-  network,
-}: Pick<GaugeSources, 'coordinator' | 'census' | 'network'>): DatabasesHealth => {
+const healthOf = ({ coordinator, network }: Watched, census: Census): DatabasesHealth => {
   // Report no problems until this node is a member. Before that it may reach no other node, so it cannot judge the health of databases.
   if (!coordinator.admitted) return { unavailable: 0, replicasMissing: 0 }
   const answering = new Set(network.connectedPeers().filter((peerId) => network.health(peerId).state !== 'unhealthy'))

@@ -9,6 +9,9 @@ import { QUIET_GAUGES } from './quiet-gauges.js'
 const nothing = (): void => undefined
 const SILENT: Logger = { error: nothing, warn: nothing, info: nothing, debug: nothing, child: () => SILENT }
 
+const logRequest = (tap: LogTap, database: string): void =>
+  tap.wrap(SILENT).debug('Request answered', { op: 'query', app: 'demo', database, code: 'ok', duration_ms: 1 })
+
 const endings: (() => Promise<void>)[] = []
 afterEach(async () => {
   for (const end of endings.splice(0)) await end()
@@ -33,6 +36,7 @@ describe('metrics of a node', () => {
     metrics.watch({
       ...QUIET_GAUGES,
       databases: () => 7,
+      clockSkewMs: () => -2_000,
       backups: () => ({
         ...QUIET_GAUGES.backups(),
         history: { lagMs: 2_500, gaps: 1, segments: 9, storedBytes: 800 },
@@ -81,6 +85,9 @@ describe('metrics of a node', () => {
         'dbcluster_node_orphans_total 1',
         'dbcluster_node_leader_moves_total{reason="load"} 1',
         'dbcluster_node_databases 7',
+        'dbcluster_node_clock_skew_seconds -2',
+        'dbcluster_node_connected_nodes 0',
+        'dbcluster_node_repairs{state="stuck"} 0',
         'dbcluster_node_databases_unavailable 1',
         'dbcluster_node_replicas_missing 4',
         'dbcluster_node_database_size_bytes{database="demo_users"} 4096',
@@ -95,9 +102,9 @@ describe('metrics of a node', () => {
   })
 
   test('have a bounded number of labels, however many databases there are', async () => {
-    const metrics = createNodeMetrics(new LogTap())
-    for (let at = 0; at < 300; at += 1)
-      metrics.request({ operation: 'query', database: `demo_${at}`, code: 'ok', ms: 1 })
+    const tap = new LogTap()
+    const metrics = createNodeMetrics(tap)
+    for (let at = 0; at < 300; at += 1) logRequest(tap, String(at))
     const text = await metrics.registry.metrics()
     expect(text.match(/^dbcluster_node_database_requests_total\{/gm)).toHaveLength(201)
     expect(text).toContain('dbcluster_node_database_requests_total{database="other"} 100')
@@ -105,13 +112,13 @@ describe('metrics of a node', () => {
 
   test('give the labels of databases that were not used for an hour to others', async () => {
     let nowMs = 0
-    const metrics = createNodeMetrics(new LogTap(), () => nowMs)
-    const use = (database: string): void => metrics.request({ operation: 'query', database, code: 'ok', ms: 1 })
-    for (let at = 0; at < 200; at += 1) use(`demo_${at}`)
+    const tap = new LogTap()
+    const metrics = createNodeMetrics(tap, () => nowMs)
+    for (let at = 0; at < 200; at += 1) logRequest(tap, String(at))
     nowMs = 3_700_000
-    use('demo_5')
+    logRequest(tap, '5')
     await metrics.registry.metrics()
-    use('demo_new')
+    logRequest(tap, 'new')
     expect((await metrics.registry.metrics()).match(/^dbcluster_node_database_requests_total\{.*/gm)).toEqual([
       'dbcluster_node_database_requests_total{database="demo_5"} 2',
       'dbcluster_node_database_requests_total{database="demo_new"} 1',

@@ -3,6 +3,7 @@ import { expect, test } from '@jest/globals'
 import { Census } from '../../src/census.js'
 import { nodeGauges } from '../../src/node/node-gauges.js'
 import { nodeRecord } from '../health/fake-network.js'
+import { QUIET_GAUGES } from './quiet-gauges.js'
 
 const clusterId = 'c'.repeat(32)
 
@@ -45,32 +46,33 @@ const gaugesOf = (
   failing: readonly string[] = [],
   { admitted = true, census = censusOf(DATABASES), zones = '' } = {},
 ) =>
-  nodeGauges({
-    census,
-    backups: undefined,
-    replicationFactor: 3,
-    version: '0.2.0',
-    rqliteVersion: '8.26.7',
-    coordinator: {
-      admitted,
-      level: 2,
-      places: undefined,
-      nodes: () => [...zones].map((zone, at) => nodeRecord('abcd'.charAt(at), { zone })),
-      roster: {
-        networkId: '0'.repeat(32),
-        epoch: 1,
-        members: ['a', 'b', 'c', 'd'].map((peerId) => ({ peerId, incarnation: '0'.repeat(16) })),
+  nodeGauges(
+    {
+      config: { node: { dataDir: '.' }, database: { replicationFactor: 3 } },
+      version: '0.2.0',
+      rqliteVersion: '8.26.7',
+      coordinator: {
+        admitted,
+        level: 2,
+        ownReplica: () => ({}),
+        nodes: () => [...zones].map((zone, at) => nodeRecord('abcd'.charAt(at), { zone })),
+        roster: {
+          networkId: '0'.repeat(32),
+          epoch: 1,
+          members: ['a', 'b', 'c', 'd'].map((peerId) => ({ peerId, incarnation: '0'.repeat(16) })),
+        },
       },
-    },
-    network: {
-      peerId: 'a',
-      connectedPeers: () => connected,
-      health: (peerId) => ({ state: failing.includes(peerId) ? 'unhealthy' : 'healthy' }),
-      stats: () => ({ guestsDisconnected: 0 }),
-    },
-    diskBytes: async (name) => name.length,
-    dataDir: '.',
-  })
+      network: {
+        peerId: 'a',
+        connectedPeers: () => connected,
+        health: (peerId: string) => ({ state: failing.includes(peerId) ? 'unhealthy' : 'healthy' }),
+        stats: () => ({ guestsDisconnected: 0 }),
+      },
+      sizes: { of: async (name: string) => name.length },
+    } as never,
+    census,
+    QUIET_GAUGES.scrub,
+  )
 
 test.each<readonly [string, readonly string[], readonly string[], number, number]>([
   ['all nodes answer', ['b', 'c', 'd'], [], 0, 0],

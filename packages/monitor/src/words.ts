@@ -5,7 +5,7 @@ const NAMES_MAX = 3
 export const number = (count: number): string => count.toLocaleString('en')
 
 /** A number and the words that agree with it: `1 database is`, `2 databases are`. */
-export const counted = (count: number, one: string, many: string): string =>
+export const counted = (count: number, one: string, many = `${one}s`): string =>
   `${number(count)} ${count === 1 ? one : many}`
 
 /** `a`, `a and b`, `a, b, c and 9 more` */
