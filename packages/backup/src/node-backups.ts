@@ -3,12 +3,9 @@ import { effectiveReplicas, settingValuesOf } from '@dbcluster/metadata'
 import {
   type CopyPosition,
   type DatabaseRecord,
-  type KeyRecord,
   lifeIdOf,
   lifeOf,
-  type NodeRecord,
   nodeLabel,
-  type Roster,
   type SettingValues,
 } from '@dbcluster/protocol'
 import { Backups } from './backups.js'
@@ -17,7 +14,7 @@ import type { AboutCopy } from './catalog/backup-record.js'
 import { EncryptedStore } from './encryption/encrypted-store.js'
 import type { HistoryComponents } from './history/write/components.js'
 import type { HistorySource } from './history/write/context.js'
-import { ownNetwork } from './network/own-network.js'
+import { type NetworkRecords, ownNetwork } from './network/own-network.js'
 import { openBackupStore, readBackupKeys, type StoreComponents, type StoreSettings } from './open-store.js'
 import type { Subject } from './schedule/backup-plan.js'
 import { type MetadataChange, MetadataFollower } from './schedule/metadata-follower.js'
@@ -41,15 +38,9 @@ export interface NodeBackupsInit extends Pick<BackupsInit, 'intervalMs' | 'keepM
 }
 
 /** What the node knows of its network. */
-interface Coordinator {
-  readonly roster: Roster | undefined
+interface Coordinator extends Omit<NetworkRecords, 'ask'> {
   /** Puts the id of the store into this node's record. */
   announceStore(id: string): void
-  databases(prefix: string): readonly DatabaseRecord[]
-  /** Also that of a deleted database. */
-  record(name: string): DatabaseRecord | undefined
-  nodes(): readonly NodeRecord[]
-  keys(): readonly KeyRecord[]
   onChanged(listener: (change: MetadataChange) => void): unknown
   /** Asks the replicas of a database whether it sleeps. */
   ask(question: {

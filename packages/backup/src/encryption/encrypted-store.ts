@@ -1,13 +1,7 @@
 import { monotonicMs } from '@dbcluster/base'
-import { DbClusterError, type StoreRequests } from '@dbcluster/protocol'
-import {
-  type BackupStore,
-  deleteAllIn,
-  foldersIn,
-  type KeptVersions,
-  keysIn,
-  type StoredEntry,
-} from '../store/backup-store.js'
+import { DbClusterError } from '@dbcluster/protocol'
+import { type BackupStore, foldersIn, type KeptVersions } from '../store/backup-store.js'
+import { CheckedStore } from '../store/checked-store.js'
 import { readJson, writeJson } from '../store/small-entries.js'
 import { unlessDamaged } from '../store/store-errors.js'
 import { DecryptionError, decrypt, encrypt, peek } from './age.js'
@@ -38,9 +32,7 @@ export interface EncryptionInit {
  * Encrypts and authenticates the content of each entry as an age file. Its key stays readable. Every call fails with `BACKUP_STORE_FAILED`
  * if the store is marked with a key that this one lacks, so such a store looks neither empty nor damaged.
  */
-export class EncryptedStore implements BackupStore {
-  readonly place: string
-  readonly #store: BackupStore
+export class EncryptedStore extends CheckedStore implements BackupStore {
   readonly #init: EncryptionInit
   #marks: readonly string[] = []
   #trustedUntilMs = 0
@@ -49,33 +41,28 @@ export class EncryptedStore implements BackupStore {
   #allowedUntilMs = 0
 
   constructor(store: BackupStore, init: EncryptionInit) {
-    this.place = store.place
-    this.#store = store
+    super(store)
     this.#init = init
     this.#earlier = init.isStrict === true ? undefined : init.earlier
-  }
-
-  get requests(): StoreRequests | undefined {
-    return this.#store.requests
   }
 
   async put(key: string, content: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
     await this.checkKeys(signal)
     const [first] = this.#init.keys ?? []
-    if (first === undefined) return this.#store.put(key, content, signal)
+    if (first === undefined) return this.store.put(key, content, signal)
     await this.#mark(first, signal)
-    await this.#store.put(key, encrypt(content, first), signal)
+    await this.store.put(key, encrypt(content, first), signal)
   }
 
   /** @throws DbClusterError `BACKUP_DAMAGED` if a byte was changed */
   async *get(key: string, signal: AbortSignal): AsyncGenerator<Uint8Array> {
     await this.checkKeys(signal)
-    let peeked = await peek(this.#store.get(key, signal))
+    let peeked = await peek(this.store.get(key, signal))
     if (!peeked.isEncrypted && !this.#isAllowed()) {
       // A store may serve only one call at a time.
       await peeked.close()
       if (!(await this.#readAllowance(signal))) throw notEncrypted(key)
-      peeked = await peek(this.#store.get(key, signal))
+      peeked = await peek(this.store.get(key, signal))
     }
     const [{ keys }, { isEncrypted, content, close }] = [this.#init, peeked]
     try {
@@ -91,33 +78,8 @@ export class EncryptedStore implements BackupStore {
     }
   }
 
-  async list(folder: string, signal: AbortSignal): Promise<readonly StoredEntry[]> {
-    await this.checkKeys(signal)
-    return this.#store.list(folder, signal)
-  }
-
-  async listKeys(folder: string, signal: AbortSignal): Promise<readonly string[]> {
-    await this.checkKeys(signal)
-    return keysIn(this.#store, folder, signal)
-  }
-
-  async folders(folder: string, signal: AbortSignal): Promise<readonly string[]> {
-    await this.checkKeys(signal)
-    return foldersIn(this.#store, folder, signal)
-  }
-
-  async delete(key: string, signal: AbortSignal): Promise<void> {
-    await this.checkKeys(signal)
-    await this.#store.delete(key, signal)
-  }
-
-  async deleteAll(keys: readonly string[], signal: AbortSignal): Promise<void> {
-    await this.checkKeys(signal)
-    await deleteAllIn(this.#store, keys, signal)
-  }
-
   async eraseDeleted(folder: string, beforeMs: number, signal: AbortSignal): Promise<KeptVersions> {
-    return (await this.#store.eraseDeleted?.(folder, beforeMs, signal)) ?? { count: 0 }
+    return (await this.store.eraseDeleted?.(folder, beforeMs, signal)) ?? { count: 0 }
   }
 
   /** Whether any key has marked the store, as of the last call. */
@@ -132,7 +94,7 @@ export class EncryptedStore implements BackupStore {
     // Calls that begin during the listing of a trusted store do not repeat it.
     if (this.#trustedUntilMs > 0) this.#trustedUntilMs = monotonicMs() + trustMs
     try {
-      this.#marks = (await foldersIn(this.#store, KEY_MARKS, signal)).filter((id) => /^[0-9a-f]{16}$/.test(id))
+      this.#marks = (await foldersIn(this.store, KEY_MARKS, signal)).filter((id) => /^[0-9a-f]{16}$/.test(id))
       const missing = this.#marks.filter((mark) => keys?.some(({ id }) => id === mark) !== true)
       if (missing.length > 0) throw lacksKey(this.place, keys, missing)
       this.#trustedUntilMs = monotonicMs() + trustMs
@@ -140,6 +102,10 @@ export class EncryptedStore implements BackupStore {
       this.#trustedUntilMs = 0
       throw error
     }
+  }
+
+  protected check(_use: 'read' | 'write', signal: AbortSignal): Promise<void> {
+    return this.checkKeys(signal)
   }
 
   /** Whether an unencrypted entry is accepted without a request to the store. */
@@ -152,7 +118,7 @@ export class EncryptedStore implements BackupStore {
   async #readAllowance(signal: AbortSignal): Promise<boolean> {
     const { keys, isStrict, trustMs = TRUST_MS } = this.#init
     if (isStrict === true) return false
-    const strict = new EncryptedStore(this.#store, { keys, isStrict: true })
+    const strict = new EncryptedStore(this.store, { keys, isStrict: true })
     const value = (await unlessDamaged(readJson(strict, ALLOWANCE, signal))) as { key?: unknown } | null | undefined
     if (value?.key === ALLOWANCE) this.#allowedUntilMs = monotonicMs() + trustMs
     return value?.key === ALLOWANCE
@@ -162,7 +128,7 @@ export class EncryptedStore implements BackupStore {
     await this.#markKey(first, signal)
     const earlier = this.#earlier
     if (earlier === undefined) return
-    const strict = new EncryptedStore(this.#store, { keys: this.#init.keys, isStrict: true })
+    const strict = new EncryptedStore(this.store, { keys: this.#init.keys, isStrict: true })
     await writeJson(strict, { key: ALLOWANCE, value: { key: ALLOWANCE } }, signal)
     if (this.#earlier === undefined) return
     this.#earlier = undefined
@@ -173,7 +139,7 @@ export class EncryptedStore implements BackupStore {
   async #markKey({ id }: BackupKey, signal: AbortSignal): Promise<void> {
     if (this.#marks.includes(id)) return
     const value = { note: 'Entries of this store are encrypted with the key that has this id. Do not delete it.' }
-    await writeJson(this.#store, { key: keyMarkOf(id), value }, signal)
+    await writeJson(this.store, { key: keyMarkOf(id), value }, signal)
     this.#marks = [...this.#marks, id]
   }
 }

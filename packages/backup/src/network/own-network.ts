@@ -11,9 +11,10 @@ import { type NetworkContent, storedKeyOf } from './network-record.js'
 import { changesOfReturnedKeys, type KeyChange } from './returned-keys.js'
 
 /** The metadata from which the record of a network is made. */
-interface NetworkRecords {
+export interface NetworkRecords {
   readonly roster: Roster | undefined
   databases(prefix: string): readonly DatabaseRecord[]
+  /** Also that of a deleted database. */
   record(name: string): DatabaseRecord | undefined
   nodes(): readonly NodeRecord[]
   keys(): readonly KeyRecord[]

@@ -1,15 +1,9 @@
 import { randomBytes } from 'node:crypto'
 import { monotonicMs } from '@dbcluster/base'
-import { DbClusterError, LIMITS, type Logger, type StoreRequests } from '@dbcluster/protocol'
+import { DbClusterError, LIMITS, type Logger } from '@dbcluster/protocol'
 import pLimit from 'p-limit'
-import {
-  type BackupStore,
-  deleteAllIn,
-  foldersIn,
-  type KeptVersions,
-  keysIn,
-  type StoredEntry,
-} from './backup-store.js'
+import { type BackupStore, foldersIn, type KeptVersions } from './backup-store.js'
+import { CheckedStore } from './checked-store.js'
 import { hasHadStore, idsOf, markStore, recallStore, rememberStore, wrongStore } from './store-identity.js'
 
 /** What a node has last found at the location of its store. */
@@ -32,9 +26,7 @@ interface KnownStoreInit {
 }
 
 /** A store whose calls fail unless it is the store that this node has used before. A mount point without its share is not. */
-export class KnownStore implements BackupStore {
-  readonly place: string
-  readonly #store: BackupStore
+export class KnownStore extends CheckedStore implements BackupStore {
   readonly #init: KnownStoreInit
   readonly #identifying = pLimit(1)
   #id: string | undefined
@@ -43,8 +35,7 @@ export class KnownStore implements BackupStore {
   #wasWrong = false
 
   constructor(store: BackupStore, init: KnownStoreInit) {
-    this.place = store.place
-    this.#store = store
+    super(store)
     this.#init = init
   }
 
@@ -53,49 +44,20 @@ export class KnownStore implements BackupStore {
     return this.#status
   }
 
-  get requests(): StoreRequests | undefined {
-    return this.#store.requests
-  }
-
   async put(key: string, content: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
-    await this.#check('write', signal)
-    await this.#store.put(key, content, signal)
+    await this.check('write', signal)
+    await this.store.put(key, content, signal)
   }
 
   async *get(key: string, signal: AbortSignal): AsyncGenerator<Uint8Array> {
-    await this.#check('read', signal)
-    yield* this.#store.get(key, signal)
-  }
-
-  async list(folder: string, signal: AbortSignal): Promise<readonly StoredEntry[]> {
-    await this.#check('read', signal)
-    return this.#store.list(folder, signal)
-  }
-
-  async listKeys(folder: string, signal: AbortSignal): Promise<readonly string[]> {
-    await this.#check('read', signal)
-    return keysIn(this.#store, folder, signal)
-  }
-
-  async folders(folder: string, signal: AbortSignal): Promise<readonly string[]> {
-    await this.#check('read', signal)
-    return foldersIn(this.#store, folder, signal)
-  }
-
-  async delete(key: string, signal: AbortSignal): Promise<void> {
-    await this.#check('write', signal)
-    await this.#store.delete(key, signal)
-  }
-
-  async deleteAll(keys: readonly string[], signal: AbortSignal): Promise<void> {
-    await this.#check('write', signal)
-    await deleteAllIn(this.#store, keys, signal)
+    await this.check('read', signal)
+    yield* this.store.get(key, signal)
   }
 
   async eraseDeleted(folder: string, beforeMs: number, signal: AbortSignal): Promise<KeptVersions> {
-    if (this.#store.eraseDeleted === undefined) return { count: 0 }
-    await this.#check('write', signal)
-    return this.#store.eraseDeleted(folder, beforeMs, signal)
+    if (this.store.eraseDeleted === undefined) return { count: 0 }
+    await this.check('write', signal)
+    return this.store.eraseDeleted(folder, beforeMs, signal)
   }
 
   /**
@@ -103,7 +65,7 @@ export class KnownStore implements BackupStore {
    * @param onReturned runs if the store is right after it was wrong, and at the next poll again if it fails
    */
   async poll(onReturned: () => Promise<void>, signal: AbortSignal): Promise<void> {
-    await this.#check('poll', signal)
+    await this.check('poll', signal)
     if (!this.#wasWrong) return
     await onReturned()
     this.#wasWrong = false
@@ -114,12 +76,12 @@ export class KnownStore implements BackupStore {
     if (this.#id !== undefined) await markStore(this, this.#id, signal)
   }
 
-  async #check(use: 'read' | 'write' | 'poll', signal: AbortSignal): Promise<void> {
+  protected async check(use: 'read' | 'write' | 'poll', signal: AbortSignal): Promise<void> {
     if (monotonicMs() < this.#trustedUntilMs) return
     // Calls that begin during the comparison of a trusted bucket do not repeat it.
     if (this.#trustedUntilMs > 0) this.#trustedUntilMs = monotonicMs() + this.#init.trustMs
     // A store that hangs fails each caller here, before they would queue.
-    const ids = await idsOf(this.#store, signal).catch((error: unknown) => {
+    const ids = await idsOf(this.store, signal).catch((error: unknown) => {
       this.#trustedUntilMs = 0
       throw error
     })
@@ -139,14 +101,14 @@ export class KnownStore implements BackupStore {
     // Read before the listing, which then has each mark that a peer has written to the same store.
     const ofPeers = this.#init.idsOfPeers()
     // The caller before this one may have marked it since.
-    let ids = known !== undefined && listed.includes(known) ? listed : await idsOf(this.#store, signal)
+    let ids = known !== undefined && listed.includes(known) ? listed : await idsOf(this.store, signal)
     const isNew = known === undefined && ids.length === 0 && (await this.#isUnused(signal))
     // One peer proves no shared store: each node may have a directory of its own.
     const expected = isNew ? ofPeers?.find((id, at) => ofPeers.includes(id, at + 1)) : known
     if (expected === undefined && ids.length === 0 && mayMark) {
       if (isNew && ofPeers === undefined) throw tooEarly(this.place)
-      await markStore(this.#store, randomBytes(16).toString('hex'), signal)
-      ids = await idsOf(this.#store, signal)
+      await markStore(this.store, randomBytes(16).toString('hex'), signal)
+      ids = await idsOf(this.store, signal)
       logger.info('The backup store had no identity, and has got one', { place: this.place })
     }
     const id = expected ?? ids[0]
@@ -164,7 +126,7 @@ export class KnownStore implements BackupStore {
 
   /** Whether this node has never had a store, and this one holds no backup. */
   async #isUnused(signal: AbortSignal): Promise<boolean> {
-    return !(await hasHadStore(this.#init.dataDir)) && (await foldersIn(this.#store, 'databases', signal)).length === 0
+    return !(await hasHadStore(this.#init.dataDir)) && (await foldersIn(this.store, 'databases', signal)).length === 0
   }
 
   #found(ids: readonly string[], isWrong: boolean): void {
