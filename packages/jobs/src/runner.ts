@@ -14,12 +14,11 @@ import {
   toErrorBody,
   transferId,
 } from '@dbcluster/protocol'
-import { unfinishedPurge } from './erasure/purge-nodes.js'
+import { unfinished } from './erasure/unfinished.js'
 import { Throttle } from './files/throttle.js'
 import { resultAfterRestart } from './install/outcome.js'
 import { Job } from './job.js'
 import { type JobRecord, JobStore, keyOf } from './job-store.js'
-import { incomplete } from './kinds/erase.js'
 import { KINDS } from './kinds.js'
 import { shortageOf } from './shortage.js'
 import type { Intent, Work } from './work.js'
@@ -89,8 +88,8 @@ export class JobRunner {
       const job = this.#add(record)
       if (!job.isActive) continue
       job.ended = this.#run(job, async ({ stopping }) => {
-        if (record.info.kind === 'erase') throw incomplete(record.info.database, interrupted())
-        if (record.info.kind === 'purgeHistory') throw unfinishedPurge(record.info.database, interrupted())
+        if (record.info.kind === 'erase') throw unfinished('erasure', record.info.database, interrupted())
+        if (record.info.kind === 'purgeHistory') throw unfinished('purge', record.info.database, interrupted())
         const result = await resultAfterRestart(metadata, record, stopping)
         if (result === undefined) throw interrupted()
         return result

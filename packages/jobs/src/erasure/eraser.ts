@@ -21,6 +21,7 @@ import {
 import type { Remains, Remnant } from '@dbcluster/rqlite'
 import type { JobRunner } from '../runner.js'
 import { isErased } from './is-erased.js'
+import { unlessOnlyVersionsStay } from './purge-nodes.js'
 
 /** The collaborators of an {@link Eraser}. */
 export interface EraserComponents extends OtherCopiesComponents {
@@ -129,10 +130,8 @@ export class Eraser {
     }
     await this.#eraseQuarantine((other) => other === name)
     // Purge the database from the backup store, even if another node has done so. This node may have uploaded more data after that purge.
-    await backups?.purge(name, { signal: this.#stopping.signal, through: generation }).catch((error: unknown) => {
-      // Do not fail if the bucket retains old object versions. The erase job reports them, and the backup cleaner deletes them later.
-      if (toDbClusterError(error).details?.kept_versions === undefined) throw error
-    })
+    // Do not fail if the bucket retains old object versions. The erase job reports them, and the backup cleaner deletes them later.
+    await backups?.purge(name, { signal: this.#stopping.signal, through: generation }).catch(unlessOnlyVersionsStay)
     await coordinator.ask({ kind: 'putErasure', name, generation, pending: pending.filter((one) => one !== peerId) })
     logger.info('A database was erased on this node', { database: name })
   }

@@ -86,17 +86,6 @@ export const finishPurge = async (
   return {}
 }
 
-/** The error of a purge that may have replaced its database, or deleted a part of its past. */
-export const unfinishedPurge = (database: string, cause: unknown): DbClusterError => {
-  const { code, message, hint, details } = toDbClusterError(cause)
-  const why = code === 'INTERNAL' ? 'it failed inside the node' : message
-  return new DbClusterError('OUTCOME_UNKNOWN', `the purge of ${database} has begun, and may be incomplete: ${why}`, {
-    hint: `purge it again when all nodes are up${code === 'BACKUP_STORE_FAILED' && hint ? `. Before that: ${hint}` : ''}`,
-    details: { ...details, cause: code },
-    cause,
-  })
-}
-
 /** Passes an error on, unless it only says that the bucket keeps old versions. */
 export const unlessOnlyVersionsStay = (error: unknown): void => {
   if (toDbClusterError(error).details?.kept_versions === undefined) throw error

@@ -23,11 +23,11 @@ import {
   type OperationResults,
   splitInternalName,
   type TransferStatus,
-  toDbClusterError,
 } from '@dbcluster/protocol'
 import { checkUnprotected, type RequestContext } from '@dbcluster/replica'
 import { findCopies } from '../erasure/find-copies.js'
 import { goesWith } from '../erasure/owners.js'
+import { unfinished } from '../erasure/unfinished.js'
 import type { JobContext, JobOrder, Stage } from '../work.js'
 
 /** What an erasure needs of a node. */
@@ -69,7 +69,7 @@ export const eraseDatabase = async (
     try {
       return await erase(node, { ...subject, withCopies }, job)
     } catch (error) {
-      throw incomplete(database, error)
+      throw unfinished('erasure', database, error)
     }
   })
 }
@@ -91,17 +91,6 @@ export const previewErasure = (
     erased_count: taken.size,
     copies: left.slice(0, LIMITS.databasesPerPage),
   }
-}
-
-/** Builds the error for an erasure that failed midway. Some of the data may already be deleted. */
-export const incomplete = (database: string, cause: unknown): DbClusterError => {
-  const { code, message, hint, details } = toDbClusterError(cause)
-  const why = code === 'INTERNAL' ? 'it failed inside the node' : message
-  return new DbClusterError('OUTCOME_UNKNOWN', `the erasure of ${database} has begun, and may be incomplete: ${why}`, {
-    hint: `erase it again${code === 'BACKUP_STORE_FAILED' && hint ? `. Before that: ${hint}` : ''}`,
-    details: { ...details, cause: code },
-    cause,
-  })
 }
 
 const checkErasable = ({ coordinator, network }: EraseComponents, { name, database }: Subject): void => {

@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto'
-import { rename, rm } from 'node:fs/promises'
 import {
   backupsOf,
   checkedOwnPastOf,
@@ -17,15 +16,11 @@ import {
   toDbClusterError,
 } from '@dbcluster/protocol'
 import { checkUnprotected, checkWritable, type RequestContext } from '@dbcluster/replica'
-import {
-  checkAllUp,
-  type PurgeComponents,
-  purgeNodes,
-  unfinishedPurge,
-  unlessOnlyVersionsStay,
-} from '../erasure/purge-nodes.js'
+import { checkAllUp, type PurgeComponents, purgeNodes, unlessOnlyVersionsStay } from '../erasure/purge-nodes.js'
+import { unfinished } from '../erasure/unfinished.js'
 import { Install, type InstallComponents } from '../install/install.js'
 import type { InstallRequest } from '../install/plan.js'
+import { cleanInPlace } from '../install/sources/clean-template.js'
 import { fromPresent, type PresentComponents } from '../install/sources/present.js'
 import type { Source } from '../install/sources/source.js'
 import { whereverSourceIs } from '../source-replica.js'
@@ -67,7 +62,7 @@ export const purgeHistory = async (
       const cause = toDbClusterError(job.signal.aborted ? job.signal.reason : thrown)
       if (cause.code === 'INTERNAL')
         node.logger.error('A job failed unexpectedly', { job: job.id, error: cause.message, stack: cause.stack })
-      throw unfinishedPurge(database, cause)
+      throw unfinished('purge', database, cause)
     })
   const record = node.coordinator.database(name)
   if (record === undefined) {
@@ -115,11 +110,10 @@ const replacementOf = (node: Components, record: DatabaseRecord, database: strin
 
 /** Removes the deleted values from the free space and the full-text indexes of the copy. */
 const cleaned =
-  ({ copies }: Components, source: Source): Source =>
+  (node: Components, source: Source): Source =>
   async (to, job) => {
-    const [fetched, raw] = [await source(to, job), `${to}.raw`]
-    await rename(to, raw)
-    await copies.cleanCopy(raw, to, { signal: job.signal }).finally(() => rm(raw, { force: true }))
+    const fetched = await source(to, job)
+    await cleanInPlace(node, to, job.signal)
     return fetched
   }
 

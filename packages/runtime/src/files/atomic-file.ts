@@ -3,7 +3,7 @@ import { link, mkdir, rm, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { replaceDurably, syncPath } from '@dbcluster/base'
 
-/** Settings of {@link writeFileAtomic} and {@link createFileExclusive}. */
+/** Settings of {@link writeFileAtomic}. */
 export interface AtomicFileInit {
   /** Permissions of the file. @default 0o600 */
   readonly mode?: number
@@ -29,13 +29,9 @@ export const writeFileAtomic = async (
 }
 
 /** The same, but only where no file is yet; false, and nothing changed, where there is one. */
-export const createFileExclusive = async (
-  file: string,
-  data: string | Uint8Array,
-  { mode = 0o600 }: AtomicFileInit = {},
-): Promise<boolean> => {
+export const createFileExclusive = async (file: string, data: string | Uint8Array): Promise<boolean> => {
   const temporary = await temporaryBeside(file)
-  await writeFile(temporary, data, { flag: 'wx', mode, flush: true })
+  await writeFile(temporary, data, { flag: 'wx', mode: 0o600, flush: true })
   try {
     // Unlike rename, link fails where the name is taken.
     await link(temporary, file)

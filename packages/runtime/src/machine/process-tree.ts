@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises'
 import { setImmediate } from 'node:timers/promises'
-import { numberOf, readText } from './read-text.js'
+import { numberOf, readText, statFieldsOf } from './read-text.js'
 
 /** /proc counts processor time in hundredths of a second (USER_HZ). */
 const TICK_MS = 10
@@ -24,7 +24,7 @@ export interface ProcessUse {
 export const measureProcessTree = async (roots: readonly number[]): Promise<readonly ProcessUse[]> => {
   const names = await readdir('/proc').catch((): string[] => [])
   const stats = await readEach(names.filter((name) => /^\d+$/.test(name)).map(Number), 'stat')
-  const fields = new Map([...stats].map(([pid, text]) => [pid, fieldsOf(text)]))
+  const fields = new Map([...stats].map(([pid, text]) => [pid, statFieldsOf(text)]))
   const children = new Map<number, number[]>([...fields.keys()].map((pid) => [pid, []]))
   for (const [pid, [, parent]] of fields) children.get(Number(parent))?.push(pid)
   const tree = new Set(roots)
@@ -41,9 +41,6 @@ export const measureProcessTree = async (roots: readonly number[]): Promise<read
     return [{ pid, startTime, memoryBytes, peakBytes, processorMs }]
   })
 }
-
-/** The fields behind the name, which is in parentheses and may hold spaces and parentheses itself. */
-const fieldsOf = (stat: string): readonly string[] => stat.slice(stat.lastIndexOf(')') + 2).split(' ', 20)
 
 /** One file of each process, by pid. */
 const readEach = async (pids: readonly number[], name: string): Promise<ReadonlyMap<number, string>> => {

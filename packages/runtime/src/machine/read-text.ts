@@ -25,3 +25,6 @@ export const numberOf = (text: string, key: string): number | undefined => {
   const digits = new RegExp(`^${key}:?\\s+(\\d+)`, 'm').exec(text)?.[1]
   return digits === undefined ? undefined : Number(digits)
 }
+
+/** The fields 3 to 22 of /proc/PID/stat. The second is the command in parentheses, and may hold spaces and parentheses too. */
+export const statFieldsOf = (stat: string): readonly string[] => stat.slice(stat.lastIndexOf(')') + 2).split(' ', 20)
