@@ -1,8 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { dirname, join } from 'node:path'
-import type { ContentHash, ImportSettings } from '@dbcluster/protocol'
-import type { Engine } from '@dbcluster/sql'
-import type { CopyFormat, LoadedCopy, LoadProgress } from './jobs.js'
+import type { ContentHash } from '@dbcluster/protocol'
+import type { Jobs, LoadedCopy, LoadProgress } from './jobs.js'
 import { runJob } from './process/run-job.js'
 import { SpareProcess } from './process/spare-process.js'
 
@@ -51,32 +50,13 @@ export interface Copies {
    * Writes what a copy holds, with the schema as its owner wrote it.
    * @throws DbClusterError `DISK_FULL`, `TABLE_NOT_FOUND`; the signal's reason
    */
-  writeOut(
-    about: {
-      readonly copy: string
-      readonly to: string
-      readonly format: CopyFormat
-      readonly table?: string
-      readonly spreadsheet?: boolean
-    },
-    options: Cancellable,
-  ): Promise<{ readonly bytes: number }>
+  writeOut(about: Jobs['writeOut'] & { readonly to: string }, options: Cancellable): Promise<{ readonly bytes: number }>
   /**
    * Makes a database that replicas can start from, out of a file that somebody sent.
    * @throws DbClusterError `FILE_INVALID`, `IMPORT_REFUSED`, `DISK_FULL`; the signal's reason
    */
   loadCopy(
-    about: {
-      readonly from: string
-      readonly to: string
-      readonly settings?: ImportSettings
-      /** The table of a CSV file, unless the settings name it. @default 'data' */
-      readonly defaultTable?: string
-      /** What all rqliteds of the network can do. @default what every supported rqlited can */
-      readonly engine?: Engine | undefined
-      /** The file was compressed as backups are. @default false */
-      readonly mayBeBackup?: boolean
-    },
+    about: Jobs['loadCopy'] & { readonly to: string },
     options: Cancellable & { readonly onProgress?: (progress: LoadProgress) => void },
   ): Promise<LoadedCopy>
   /**
@@ -111,8 +91,8 @@ export const createCopies = ({ program, version }: CopiesInit): Copies => ({
     runJob({ type: 'amendCopy', copy, statements }, { program, to: copy, signal }),
   writeOut: ({ copy, to, format, table, spreadsheet = false }, { signal }) =>
     runJob({ type: 'writeOut', copy, format, table, spreadsheet }, { program, to, signal }),
-  loadCopy: ({ to, settings = {}, defaultTable = 'data', ...about }, { signal, onProgress }) =>
-    runJob({ type: 'loadCopy', ...about, settings, defaultTable }, { program, to, signal, onProgress }),
+  loadCopy: ({ to, defaultTable = 'data', ...about }, { signal, onProgress }) =>
+    runJob({ type: 'loadCopy', ...about, defaultTable }, { program, to, signal, onProgress }),
   hashContent: createHasher({ program, version }),
   countCopy: createCounter(program),
   checkCopy: (file, { signal }) => runJob({ type: 'checkCopy', file }, { program, to: file, signal }),

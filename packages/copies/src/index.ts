@@ -1,3 +1,2 @@
-export { type Copies, type CopiesInit, createCopies } from './copies.js'
-export type { CopyFormat, LoadedCopy, LoadProgress } from './jobs.js'
+export { type Copies, createCopies } from './copies.js'
 export { serveCopies } from './process/serve-copies.js'

@@ -34,14 +34,17 @@ export interface Jobs {
   readonly writeOut: {
     readonly copy: string
     readonly format: CopyFormat
-    readonly table: string | undefined
+    readonly table?: string | undefined
     readonly spreadsheet?: boolean
   }
   readonly loadCopy: {
     readonly from: string
     readonly settings?: ImportSettings
+    /** The table of a CSV file, unless the settings name it. @default 'data' */
     readonly defaultTable?: string
+    /** What all rqliteds of the network can do. @default what every supported rqlited can */
     readonly engine?: Engine | undefined
+    /** The file was compressed as backups are. @default false */
     readonly mayBeBackup?: boolean
   }
   readonly checkCopy: { readonly file: string }

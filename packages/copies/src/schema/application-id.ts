@@ -3,12 +3,11 @@ import { type Engine, OWNERS_APPLICATION_ID, originalDefinition, storeApplicatio
 import { type Database, firstValue } from '../open-database.js'
 import type { OnNote } from '../text/line-error.js'
 import { headOf } from '../text/text-file.js'
+import { isBackupWithDataVersion } from '../upgrader.js'
 import { schemaObjects } from './schema-objects.js'
 
 /** The SQLite of the rqlited that comes with dbcluster. */
 const WRITER_OF_REPLICAS = '3.45.1'
-/** The SQLite that last wrote each backup of release 0.2.0. Of later backups, only images have a data version. */
-const WRITER_OF_BACKUPS = /^3\.53\./
 
 /** Where an imported database came from. */
 export interface Origin {
@@ -43,12 +42,14 @@ const hasDataVersion = (database: Database, { from, engine, mayBeBackup }: Origi
   if (!isDatabaseHeader(head)) return false
   if (schemaObjects(database).some(({ sql }) => originalDefinition(sql) !== sql)) return true
   const { applicationIdAt: idAt, writerVersionAt, journalModeAt } = DATABASE_HEADER
-  // People choose small numbers, or letters such as GPKG. Only data versions of release 0.2.0 and earlier can look like that, one in 70.
+  // People choose small numbers, or letters such as GPKG. Only the oldest data versions can look like that, one in 70.
   if (head[idAt] === 0 || /^\w{4}$/.test(head.toString('latin1', idAt, idAt + 4))) return false
   const number = head.readUInt32BE(writerVersionAt)
   const writer = [1e6, 1e3, 1].map((unit) => Math.floor(number / unit) % 1e3).join('.')
   const usesLog = head[journalModeAt] === JOURNAL_MODE.wal
-  return usesLog ? [WRITER_OF_REPLICAS, engine.version].includes(writer) : mayBeBackup && WRITER_OF_BACKUPS.test(writer)
+  return usesLog
+    ? [WRITER_OF_REPLICAS, engine.version].includes(writer)
+    : mayBeBackup && isBackupWithDataVersion(writer)
 }
 
 /** Stores the owner's number as replicas do, and leaves the header to the data version. */
