@@ -12,9 +12,10 @@ import { Type } from '@sinclair/typebox'
 export const SCHEMAS = ${print(byName(operations, wireSchemaOf))}`,
 
   'packages/protocol/generated/schemas.d.ts': `
-import type { SchemaOf } from '../src/operations/schema-types.js'
+import type { TObject } from '@sinclair/typebox'
+import type { OperationName } from '../src/operations/declaration.js'
 
-export declare const SCHEMAS: SchemaOf`,
+export declare const SCHEMAS: Readonly<Record<OperationName, TObject>>`,
 
   'packages/gateway/generated/operations.js': httpModule(operations.filter(({ traits }) => traits.http)),
 

@@ -1,14 +1,12 @@
 export {
   type ApiKeyInit,
   type ApiKeyRecord,
-  type CreatedApiKey,
   createApiKey,
   keyIdOf,
   parseApiKey,
 } from './api-key.js'
 export {
   type Authenticator,
-  type AuthenticatorInit,
   CREDENTIAL_MAX_CHARS,
   createAuthenticator,
 } from './authenticator.js'
@@ -16,9 +14,6 @@ export { authorize } from './authorize.js'
 export { checkLife } from './check-life.js'
 export { TOKEN_PURPOSE } from './database-token.js'
 export type { JwtIssuer } from './jwt-issuer.js'
-export type { FetchKeySet } from './key-set.js'
-export type { JwtAlgorithm } from './key-source.js'
 export { loadAuthenticator } from './load-authenticator.js'
 export { createOperatorToken, OPERATOR_PURPOSE } from './operator-token.js'
 export { mayCreateByDefault, scopeCovers } from './scope.js'
-export type { RefusalReason } from './unauthenticated.js'

@@ -1,5 +1,6 @@
 // Written by `pnpm generate` from packages/protocol/src/operations. Do not edit.
 
-import type { SchemaOf } from '../src/operations/schema-types.js'
+import type { TObject } from '@sinclair/typebox'
+import type { OperationName } from '../src/operations/declaration.js'
 
-export declare const SCHEMAS: SchemaOf
+export declare const SCHEMAS: Readonly<Record<OperationName, TObject>>

@@ -7,7 +7,6 @@ export { isFormula, needsApostrophe } from './encoding/spreadsheet.js'
 export { ERROR_CODES, type ErrorCode, errorTraits } from './error-codes.js'
 export {
   DbClusterError,
-  type DbClusterErrorInit,
   type ErrorBody,
   fromErrorBody,
   isDbClusterError,
@@ -57,7 +56,6 @@ export {
 } from './names.js'
 export { isStatementFailure } from './operations/across.js'
 export type {
-  BackupListRequest,
   Reservations,
   ReservationsChange,
   RestoredNetwork,
@@ -156,7 +154,7 @@ export {
 } from './operations/results/lists.js'
 export type { NetworkStatus, NodeStatus } from './operations/results/network-status.js'
 export { nodeLabel } from './operations/results/node-label.js'
-export type { NetworkEvent, NodeReplicas, OverviewResult, Problem, ReplicaMap } from './operations/results/overview.js'
+export type { NetworkEvent, OverviewResult, Problem, ReplicaMap } from './operations/results/overview.js'
 export type { MoveStatus, RepairProgress } from './operations/results/placement-status.js'
 export type {
   DamagedDatabase,
@@ -165,20 +163,17 @@ export type {
   RequestedScrub,
   ScrubStatus,
 } from './operations/results/scrub.js'
-export type { Reached } from './operations/results/transfer.js'
 export {
   type ImportReport,
   jobOfTransfer,
   nodeOfTransfer,
   type OrphanRows,
-  TRANSFER_PHASES,
   type TransferStatus,
   transferId,
 } from './operations/results/transfer.js'
 export {
   type ActivityPeriod,
   type ActivityPoint,
-  type ActivityResult,
   type DatabaseFilter,
   type DatabasePage,
   type DatabaseSort,
@@ -190,7 +185,7 @@ export {
   type UsageResult,
 } from './operations/results/usage.js'
 export { DATA_VERSION_PROTOCOL, WATCH_PROTOCOL, type WatchChange } from './operations/results/watch.js'
-export type { BehindResult, SchemaChange, SchemaDiff, SchemaGroup, TableSchema } from './operations/schemas.js'
+export type { SchemaChange, SchemaDiff, SchemaGroup, TableSchema } from './operations/schemas.js'
 export type { InteractResult, OutcomeResult, Statement, StatementResult, WriteResult } from './operations/sql.js'
 export {
   isDataOperation,
@@ -244,7 +239,7 @@ export {
   type SleepQuestions,
 } from './peers/sleeper-requests.js'
 export { DataVersionRequestSchema } from './peers/watch-schema.js'
-export { type Ballot, compareBallots, compareText, PeerIdSchema, ZERO_BALLOT } from './records/ballot.js'
+export { type Ballot, compareBallots, compareText, ZERO_BALLOT } from './records/ballot.js'
 export type { VectorClock } from './records/clock-schema.js'
 export { BRANCH_POINTS_MAX } from './records/copy-sources.js'
 export {
@@ -269,7 +264,6 @@ export {
   type NodeRecord,
   type Placement,
   RecordSchema,
-  type ReplicaAddress,
   type ReplicaAssignment,
   type ReplicaState,
   recordKey,
@@ -328,7 +322,6 @@ export {
 } from './settings/settings.js'
 export type { DatabaseSettings, Settings, SettingsChange, SettingsResult } from './settings/settings-forms.js'
 export { effectOf, SETTING_KINDS, writtenSetting } from './settings/settings-forms.js'
-export { SETTINGS_CHANGE_FIELDS, SETTINGS_FIELDS } from './settings/settings-schema.js'
 export {
   BYTES_PATTERN,
   DURATION_MAX_MS,

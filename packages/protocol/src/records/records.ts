@@ -120,7 +120,6 @@ export const ReplicaAddressSchema = Type.Object(
   },
   closed,
 )
-export type ReplicaAddress = Static<typeof ReplicaAddressSchema>
 
 const raftEndpoint = { host: Type.String({ minLength: 1, maxLength: 253 }), raftPort: Port }
 

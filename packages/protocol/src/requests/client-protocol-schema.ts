@@ -38,4 +38,4 @@ export const RawClientHeadSchema = Type.Object(
 export type RawHead = Static<typeof RawClientHeadSchema>
 
 /** Accepts a `JoinRole`. */
-export const JoinRoleSchema: TUnsafe<JoinRole> = SCHEMAS.invite.properties.role
+export const JoinRoleSchema = SCHEMAS.invite.properties.role as TUnsafe<JoinRole>

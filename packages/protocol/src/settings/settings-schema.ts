@@ -1,3 +1,4 @@
+/** The schemas of the settings. Only `pnpm generate` reads them, by name. */
 import { type TOptional, type TProperties, type TUnsafe, Type } from '@sinclair/typebox'
 import { SETTING_ROWS, type Setting, type SettingName } from './settings.js'
 import { effectOf, SETTING_KINDS, type SettingsChange } from './settings-forms.js'
