@@ -8,7 +8,7 @@ import {
   type FileRequest,
   FileRequestSchema,
 } from '@dbcluster/protocol'
-import type { ReplicaHostWithLogs } from '@dbcluster/rqlite'
+import type { ReplicaHost } from '@dbcluster/rqlite'
 
 /** How a host fetches the file for a new replica from another node. */
 export const fileFetcher =
@@ -17,7 +17,7 @@ export const fileFetcher =
     network.request(peerId, FILE_PROTOCOL, encodeMessage(request), { signal })
 
 /** Answers such requests of members. */
-export const serveFiles = (network: Network, coordinator: Coordinator, { newReplicas }: ReplicaHostWithLogs): void => {
+export const serveFiles = (network: Network, coordinator: Coordinator, { newReplicas }: ReplicaHost): void => {
   const requests = createChecker(FileRequestSchema)
   network.handle(FILE_PROTOCOL, async ({ payload }) => newReplicas.serveFile(requests.check(decodeMessage(payload))), {
     allow: (peerId) => coordinator.trusts(peerId),

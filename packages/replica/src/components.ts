@@ -3,16 +3,13 @@ import type { Coordinator } from '@dbcluster/coordinator'
 import type { Copies } from '@dbcluster/copies'
 import type { CancelSignal } from '@dbcluster/protocol'
 import type { FileReader } from '@dbcluster/reader'
-import type { ReplicaHostWithLogs } from '@dbcluster/rqlite'
+import type { ReplicaHost } from '@dbcluster/rqlite'
 import type { SqlPlanner } from '@dbcluster/sql'
 import type { QueryGates } from './gates.js'
 import type { StandingLeases, StandingLeasesComponents } from './leases/standing-leases.js'
 
 /** The replicas that this node hosts. */
-export type LocalReplicas = Pick<
-  ReplicaHostWithLogs,
-  'get' | 'file' | 'stopRecord' | 'readFile' | 'seeds' | 'integrity'
->
+export type LocalReplicas = Pick<ReplicaHost, 'get' | 'file' | 'stopRecord' | 'readFile' | 'seeds' | 'integrity'>
 
 /** The network functions that a node uses to serve queries. */
 export interface QueryNetwork {

@@ -16,6 +16,7 @@ export type { ExecuteOptions, RqliteParameter, RqliteResult, RqliteStatement } f
 export { Elections, type ElectionsInit } from './elections/elections.js'
 export type { Leadership } from './elections/leadership.js'
 export type { ReplayEntry, ReplicaLogs } from './history/replica-logs.js'
+export type { LogPosition } from './history/state-at.js'
 export { createReplicaHost } from './host/create-replica-host.js'
 export { openDataLevel } from './host/data-level.js'
 export type { ReplicaDirectory } from './host/inspect.js'
@@ -27,10 +28,10 @@ export type {
   HostedReplicaRequest,
   RemovalReason,
   ReplicaHost,
-  ReplicaHostWithLogs,
   ReplicaNews,
 } from './host/replica-host.js'
 export { ReplicaSizes } from './host/replica-sizes.js'
+export type { Damage, Verified } from './integrity/verified.js'
 export { type CommandStatement, type DecodedCommand, decodeCommand } from './internals/command.js'
 export type { RaftPeer } from './internals/raft-peer.js'
 export type { RaftView } from './internals/raft-view.js'

@@ -41,7 +41,6 @@ describe('what a binary can do', () => {
       checksRaftClients: false,
       failedSnapshotLeavesHole: true,
       snapshotWaitsForReads: false,
-      sqlBackupLeaderOnly: true,
     })
   })
 

@@ -92,13 +92,6 @@ describe('an idle database', () => {
     await pass(10)
     expect(network.leader().raft).toMatchObject({ id: 'n0', isPaused: false })
   })
-
-  test('is left to Raft while a program switches elections off', async () => {
-    const network = new ModelNetwork()
-    network.isEnabled = false
-    await pass(10)
-    expect([network.sentBytes, network.total('elections')]).toEqual([0, 0])
-  })
 })
 
 describe('a busy leader', () => {

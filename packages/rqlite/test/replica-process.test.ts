@@ -265,7 +265,6 @@ describe('three replicas', () => {
     const view = await one.process.client.status()
     expect(view.isLeader).toBe(true)
     expect(view.voters.map(({ id }) => id).sort()).toEqual(['one', 'three', 'two'])
-    expect(view.configurationIndex).toBeGreaterThan(0)
     const follower = await two.process.client.status()
     expect(follower).toMatchObject({ isLeader: false, leaderId: 'one' })
     await expect(two.process.client.execute([{ sql: 'CREATE TABLE no (a)' }])).rejects.toMatchObject({

@@ -13,7 +13,7 @@ import {
   createReplicaSecurity,
   describeRqlited,
   findRqlited,
-  type ReplicaHostWithLogs,
+  type ReplicaHost,
   type RqliteClient,
   type RqliteResult,
 } from '@dbcluster/rqlite'
@@ -26,7 +26,7 @@ export interface LocalNode {
   readonly peerId: string
   readonly dataDir: string
   readonly coordinator: Coordinator
-  readonly replicas: ReplicaHostWithLogs
+  readonly replicas: ReplicaHost
   /** Writes a SQLite file that a database may begin from. @returns its id */
   writeSeed(content: Uint8Array): Promise<string>
   /** From now on, the metadata store refuses each write. */

@@ -34,8 +34,6 @@ export interface RqliteCapabilities {
    * snapshot fail after 5 s at most. @default false
    */
   readonly snapshotWaitsForReads?: boolean
-  /** Whether a backup as SQL text must be asked of the leader (`fmt=sql` through a follower fails on 8.26). */
-  readonly sqlBackupLeaderOnly: boolean
 }
 
 const VERSION = /\bv?(\d+)(?:\.(\d+))?(?:\.(\d+))?/
@@ -72,6 +70,5 @@ export const capabilitiesOf = (version: RqliteVersion, flags: ReadonlySet<string
     checksRaftClients: atLeast(version, 8, 43, 3),
     failedSnapshotLeavesHole: !atLeast(version, 10, 0, 0),
     snapshotWaitsForReads: atLeast(version, 9, 3, 9) && !atLeast(version, 10, 0, 0),
-    sqlBackupLeaderOnly: !atLeast(version, 9, 0, 0),
   }
 }

@@ -5,7 +5,7 @@ import type { ReplicaTiming } from '../arguments/timing.js'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
 import type { RqliteClient } from '../client/rqlite-client.js'
 import { createReplicaHost } from '../host/create-replica-host.js'
-import type { HostedReplicaRequest, ReplicaHostWithLogs, ReplicaNews } from '../host/replica-host.js'
+import type { HostedReplicaRequest, ReplicaHost, ReplicaNews } from '../host/replica-host.js'
 import { Snapshots } from '../host/snapshots/snapshots.js'
 import { replicaSpecOf } from '../host/start/replica-spec-of.js'
 import type { RaftPeer } from '../internals/raft-peer.js'
@@ -38,7 +38,7 @@ interface LabReplicaInit {
 
 /** One replica of a lab, with a host of its own, as if it were on a node of its own. */
 export class LabReplica {
-  readonly host: ReplicaHostWithLogs
+  readonly host: ReplicaHost
   readonly dataDir: string
   readonly directory: string
   /** May change while the replica is stopped. */

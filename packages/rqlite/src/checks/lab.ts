@@ -7,7 +7,6 @@ import type { ReplicaTiming } from '../arguments/timing.js'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
 import { clearReplays } from '../host/logs/replays.js'
 import { replicaFiles } from '../internals/replica-files.js'
-import { createSystemClock } from '../process/clock.js'
 import { loopbackPorts } from '../process/loopback-ports.js'
 import { createNodeProcessHost } from '../process/node-process-host.js'
 import { stopStrays } from '../process/stop-strays.js'
@@ -111,7 +110,7 @@ export class Lab {
 
 /** Removes the directory of a lab whose process was killed, and stops the replicas that still run in it. */
 export const clearLab = async (directory: string): Promise<void> => {
-  const strays = { host: createNodeProcessHost({ pollMs: POLL_MS }), clock: createSystemClock(), logger: QUIET }
+  const strays = { host: createNodeProcessHost({ pollMs: POLL_MS }), logger: QUIET }
   for (const name of await readdir(directory).catch(() => [])) {
     await stopStrays(replicaFiles(join(directory, name, DATABASE)), strays)
     await clearReplays(join(directory, name), strays.host)

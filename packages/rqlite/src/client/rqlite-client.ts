@@ -124,8 +124,7 @@ export const createRqliteClient = (init: RqliteClientInit): RqliteClient => {
   const query: RqliteClient['query'] = async (statements, options = {}) => {
     if (statements.length === 0) return { results: [], consistency: options.level ?? 'weak' }
     const consistency = consistencyFor(capabilities, options.level ?? 'weak')
-    const freshness = options.freshnessMs === undefined ? '' : `&freshness=${options.freshnessMs}ms&freshness_strict`
-    const path = `/db/query?level=${consistency}&${AS_WRITTEN}${redirectUnless(options.forward)}&retries=0${freshness}`
+    const path = `/db/query?level=${consistency}&${AS_WRITTEN}${redirectUnless(options.forward)}&retries=0`
     const body = encodeStatements(statements)
     const results = await askResults({ what: 'query', writes: false, method: 'POST', path, body }, options)
     return { results: complete(results, statements.length), consistency }

@@ -53,8 +53,6 @@ export interface SnapshotOptions extends CallOptions {
 export interface QueryOptions extends CallOptions {
   /** @default 'weak' */
   readonly level?: Consistency
-  /** With the consistency `none`: refuse data older than this (a follower that lost its leader), in milliseconds. */
-  readonly freshnessMs?: number
 }
 
 export interface QueryReply {

@@ -29,8 +29,6 @@ export interface ElectionsInit {
 /** What {@link Elections} need of their node. */
 export interface ElectionsComponents {
   readonly logger: Logger
-  /** While this gives false, only Raft's timers start elections. @default always true */
-  isEnabled?(): boolean
   connectedPeers(): readonly string[]
   /** Sends a packet on `RAFT_REPORT_PROTOCOL`. It may be lost. */
   send(peerId: string, payload: Uint8Array): void
@@ -40,10 +38,10 @@ export interface ElectionsComponents {
   isDraining(peerId: string): boolean
   /** Whether a database has operations in progress here, such as an open transaction. */
   hasOperations(name: string): boolean
-  /** Whether a job of this node works on a database. Its leader then stays. @default always false */
-  hasJob?(name: string): boolean
-  /** Whether the replica here only waits for the others to stop. @default always false */
-  fallsAsleep?(name: string): boolean
+  /** Whether a job of this node works on a database. Its leader then stays. */
+  hasJob(name: string): boolean
+  /** Whether the replica here only waits for the others to stop. */
+  fallsAsleep(name: string): boolean
   /** Holds new operations on a database during the work. Rejects if some stay in progress. */
   whenQuiet(name: string, work: () => Promise<void>): Promise<void>
 }
@@ -76,7 +74,6 @@ const ROUTINE_AT_ONCE = 3
 /** Starts the elections of all replicas on a node, and pauses idle leaders. SPEC.md has the rules. */
 export class Elections {
   readonly #components: ElectionsComponents
-  readonly #isEnabled: () => boolean
   readonly #node: WatchedComponents & { readonly logger: Logger }
   readonly #peers: PeerReports
   readonly #handovers: Handovers
@@ -96,7 +93,6 @@ export class Elections {
     const nowMs = clockWithoutStalls((2 * times.silenceMs) / TICKS_PER_SILENCE)
     const onChanged: WatchedComponents['onChanged'] = ({ init }) => this.#decideSoon([init.key])
     this.#components = components
-    this.#isEnabled = () => components.isEnabled?.() ?? true
     const queue = new PQueue({ concurrency: ROUTINE_AT_ONCE })
     const routine: WatchedComponents['routine'] = (work) => queue.add(work)
     this.#node = { peerId, times, quiet, logger, nodeOf, hasOperations, nowMs, onChanged, routine }
@@ -107,14 +103,14 @@ export class Elections {
       members: () => this.#entries.values(),
       leadsOf: (other) => this.#peers.leadsOf(other),
       isDraining: (other) => components.isDraining(other),
-      hasJob: (name) => components.hasJob?.(name) ?? false,
+      hasJob: (name) => components.hasJob(name),
       whenQuiet: (name, work) => components.whenQuiet(name, work),
     })
   }
 
   /** Whether a replica that starts now gets long Raft timeouts. */
   get isQuiet(): boolean {
-    return this.#node.quiet && this.#isEnabled()
+    return this.#node.quiet
   }
 
   /** Takes a packet on `RAFT_REPORT_PROTOCOL`. Accept it from members only. */
@@ -145,7 +141,7 @@ export class Elections {
       if (this.#entries.get(init.key) !== entry) return
       this.#entries.delete(init.key)
       // No other replica waits for the end of a follower that falls asleep.
-      const mayWait = replica.report.role === 'follower' && this.#components.fallsAsleep?.(init.name) === true
+      const mayWait = replica.report.role === 'follower' && this.#components.fallsAsleep(init.name)
       this.#peers.set(init.key, replica.report, [], !mayWait)
       this.#decideSoon([])
     })
@@ -190,7 +186,6 @@ export class Elections {
   }
 
   #decideAll(): void {
-    if (!this.#isEnabled()) return this.#changed.clear()
     const [nowMs, connected] = [this.#node.nowMs(), this.#components.connectedPeers()]
     for (const key of this.#peers.checkContacts(connected, nowMs)) this.#changed.add(key)
     const entries = [...this.#changed].flatMap((key) => this.#entries.get(key) ?? [])
@@ -242,7 +237,7 @@ export class Elections {
   #start({ actions, replica: { init } }: Entry, task: Task | undefined): void {
     if (task === undefined) return
     // The followers stop first, so their leader is bound to lose its majority.
-    if (task === 'probe' && this.#components.fallsAsleep?.(init.name)) return
+    if (task === 'probe' && this.#components.fallsAsleep(init.name)) return
     const count = (): number => this.#running.get(task) ?? 0
     if (count() >= AT_ONCE[task]) return void this.#changed.add(init.key)
     this.#running.set(task, count() + 1)

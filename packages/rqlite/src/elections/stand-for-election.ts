@@ -18,15 +18,6 @@ export const standForElection = async (spec: ReplicaSpec, client: RqliteClient, 
   if (await canWin) await raftPortOf(spec).stand()
 }
 
-/** Starts an election without waiting for Raft's timeout, but only if this replica has `rank` 0 or founds a temporary cluster. */
-export const standIfFirst = async (
-  request: { readonly rank?: number },
-  spec: ReplicaSpec,
-  { client, signal }: { readonly client: RqliteClient; readonly signal: AbortSignal },
-): Promise<void> => {
-  if (request.rank === 0 || spec.start.kind === 'bootstrap') await standForElection(spec, client, signal)
-}
-
 /** Waits for the bootstrap, because an early election would break it. Returns true if this rqlited is then the only voter, but not yet leader. */
 const isFounded = async (client: RqliteClient, signal: AbortSignal): Promise<boolean> => {
   const beganMs = performance.now()

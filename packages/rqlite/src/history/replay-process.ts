@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { stat } from 'node:fs/promises'
 import { setTimeout as pause } from 'node:timers/promises'
 import { connect, type TLSSocket } from 'node:tls'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
@@ -12,9 +11,8 @@ import { fileRefusalIn, needsWholeSnapshot } from '../internals/error-texts.js'
 import { completeFirstSnapshot, FIRST_SNAPSHOT } from '../internals/first-snapshot.js'
 import { hostAndPort } from '../internals/raft-peer.js'
 import { appendEntries, isAppended, RAFT } from '../internals/raft-wire.js'
-import { lastLogLines, replicaFiles } from '../internals/replica-files.js'
+import { bytesOf, lastLogLines, replicaFiles } from '../internals/replica-files.js'
 import { requireWholeSnapshot } from '../internals/snapshot-files.js'
-import { createSystemClock } from '../process/clock.js'
 import { launch } from '../process/launch.js'
 import { lookAgainMs } from '../process/look-again.js'
 import { loopbackPorts } from '../process/loopback-ports.js'
@@ -92,7 +90,7 @@ export class ReplayProcess {
     await completeFirstSnapshot(directory, [{ id: raftId, address: `${LOOPBACK}:${raftPort}` }], 'nonvoter')
     await recordMembership(spec)
     const context = { spec, binary, files: replicaFiles(directory), host: init.processes, logger }
-    const replay = new ReplayProcess(init, spec, (await launch({ ...context, clock: createSystemClock() })).process)
+    const replay = new ReplayProcess(init, spec, (await launch(context)).process)
     try {
       await replay.#connect()
       await work(replay)
@@ -115,7 +113,7 @@ export class ReplayProcess {
     for (const beganMs = performance.now(); ; ) {
       await pause(lookAgainMs(performance.now() - beganMs, POLLS), undefined, { signal: this.#signal })
       const { fsmIndex } = await this.#client.status({ signal: this.#signal })
-      if (await this.#isSnapshotDue()) await this.#snapshot()
+      if (this.#isSnapshotDue()) await this.#snapshot()
       if (fsmIndex >= this.#lastIndex) break
     }
     if (commands.length > entries.length) await refuseDivergence(this.#client, this.#signal)
@@ -124,7 +122,7 @@ export class ReplayProcess {
   /** Moves all changes into the SQLite file. @throws DbClusterError `RQLITED_REFUSED` if some stay in the write-ahead log */
   async finish(): Promise<void> {
     await this.#snapshot()
-    const bytes = await this.#walBytes()
+    const bytes = this.#walBytes()
     if (bytes > 0) throw refused(`its last snapshot left ${bytes} bytes in the write-ahead log`)
   }
 
@@ -161,10 +159,10 @@ export class ReplayProcess {
     }
   }
 
-  async #isSnapshotDue(): Promise<boolean> {
+  #isSnapshotDue(): boolean {
     const { entries, commandBytes } = this.#sinceSnapshot
     if (entries >= SNAPSHOT_DUE.entries || commandBytes >= SNAPSHOT_DUE.commandBytes) return true
-    return (await this.#walBytes()) >= SNAPSHOT_DUE.walBytes
+    return this.#walBytes() >= SNAPSHOT_DUE.walBytes
   }
 
   async #snapshot(): Promise<void> {
@@ -178,8 +176,8 @@ export class ReplayProcess {
     this.#sinceSnapshot = { entries: 0, commandBytes: 0 }
   }
 
-  async #walBytes(): Promise<number> {
-    return (await stat(replicaFiles(this.#spec.directory).wal).catch(() => undefined))?.size ?? 0
+  #walBytes(): number {
+    return bytesOf(replicaFiles(this.#spec.directory).wal)
   }
 
   /** Why the process has ended by itself, if it has. Its connections break a moment before its exit is reported. */

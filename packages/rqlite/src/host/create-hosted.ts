@@ -6,7 +6,7 @@ import type { RqliteClient } from '../client/rqlite-client.js'
 import { findFirstLeader } from '../elections/first-leader.js'
 import { raftPortOf } from '../elections/raft-port.js'
 import { QUIET_TIMEOUT_MS } from '../elections/situation.js'
-import { standIfFirst } from '../elections/stand-for-election.js'
+import { standForElection } from '../elections/stand-for-election.js'
 import type { WatchedReplica } from '../elections/watched-replica.js'
 import type { RaftView } from '../internals/raft-view.js'
 import { replicaFiles } from '../internals/replica-files.js'
@@ -96,7 +96,8 @@ export const createHosted = (spec: ReplicaSpec, init: HostedInit): Hosted => {
   const prove = (known?: RaftView): Promise<boolean> => rebuilds.prove(hosted, known)
   const launch = (): void => {
     process.start()
-    if (!wakes) void standIfFirst(request, spec, { client: process.client, signal: end.signal })
+    const isFirst = request.rank === 0 || start.kind === 'bootstrap'
+    if (isFirst && !wakes) void standForElection(spec, process.client, end.signal)
   }
   const hosted: Hosted = {
     ...about,

@@ -1,8 +1,8 @@
 import { ProcessReplicaHost } from './process-replica-host.js'
-import type { ReplicaHostComponents, ReplicaHostInit, ReplicaHostWithLogs } from './replica-host.js'
+import type { ReplicaHost, ReplicaHostComponents, ReplicaHostInit } from './replica-host.js'
 
 /** Makes a host. */
 export const createReplicaHost =
   (init: ReplicaHostInit) =>
-  (components: ReplicaHostComponents): ReplicaHostWithLogs =>
+  (components: ReplicaHostComponents): ReplicaHost =>
     new ProcessReplicaHost(init, components)

@@ -76,7 +76,7 @@ export class DerivedStatus {
       if (versions.includes(version)) {
         const index = endIndex + versions.indexOf(version)
         const indexes = { lastLogIndex: index, commitIndex: index, appliedIndex: index, fsmIndex: index }
-        return { ...view, ...indexes, configurationIndex: index, lastLogTerm: view.term, dataBytes, sameVotersSince }
+        return { ...view, ...indexes, lastLogTerm: view.term, dataBytes, sameVotersSince }
       }
       if (attempt === WAITS_MS.length) return undefined
       await pause(WAITS_MS[attempt])

@@ -4,7 +4,6 @@ import { dial } from '../client/dial.js'
 import type { RaftView } from '../internals/raft-view.js'
 import { replicaFiles } from '../internals/replica-files.js'
 import { votersAtStart } from '../power/voters-at-start.js'
-import { createSystemClock } from '../process/clock.js'
 import { stopRecorded, stopStrays } from '../process/stop-strays.js'
 import { readProved, runningHere, tellFailure } from './host-errors.js'
 import { type Hosted, presentViewOf, replicaOf, routineViewOf, subjectOf } from './hosted.js'
@@ -31,7 +30,7 @@ import type {
   WhenQuiet,
 } from './replica-host.js'
 import { ReplicaStarter } from './replica-starter.js'
-import { type RoomWatch, watchRoom } from './room-watch.js'
+import { RoomWatch } from './room-watch.js'
 import { Seeds } from './seeds/seeds.js'
 import { Snapshots } from './snapshots/snapshots.js'
 import { hasOpenSnapshot } from './snapshots/take-snapshot.js'
@@ -79,7 +78,12 @@ export class ProcessReplicaHost implements ReplicaHost {
     this.seeds = new Seeds({ ...init, ...components })
     const onTight = (): void => this.#snapshots.freeWaysBack(this.#hosted.values())
     const makeRoom = (): Promise<void> => purgeReplaced(init.dataDir, components.logger)
-    this.#room = watchRoom(init, { ...components, makeRoom, onTight, onShort: (free) => this.#rebuilds.onShort(free) })
+    this.#room = new RoomWatch(init, {
+      ...components,
+      makeRoom,
+      onTight,
+      onShort: (free) => this.#rebuilds.onShort(free),
+    })
     const parts = { hosted: this.#hosted, tasks: this.#tasks, snapshots: this.#snapshots, room: this.#room }
     this.#rebuilds = new Rebuilds({ ...init, ...components, ...parts, end: (name) => this.#end(name, true) })
     this.logs = new HostedLogs(init, { ...components, ...parts })
@@ -204,10 +208,8 @@ export class ProcessReplicaHost implements ReplicaHost {
     await Promise.all([stops, this.logs.replays.stop()])
     // Removals, and starts that were called off, may still be changing directories.
     await this.#tasks.ended()
-    const [{ processes }, clock] = [this.#components, createSystemClock()]
-    await Promise.allSettled(
-      unadopted.map((name) => stopRecorded(replicaFiles(this.#directory(name)), processes, clock)),
-    )
+    const { processes } = this.#components
+    await Promise.allSettled(unadopted.map((name) => stopRecorded(replicaFiles(this.#directory(name)), processes)))
   }
 
   async #takeName(name: string, owner: Owner): Promise<void> {
@@ -233,7 +235,7 @@ export class ProcessReplicaHost implements ReplicaHost {
 
   /** Ends what an earlier run of this node left behind. */
   #stopStrays(name: string): Promise<void> {
-    const strays = { host: this.#components.processes, clock: createSystemClock(), logger: this.#components.logger }
+    const strays = { host: this.#components.processes, logger: this.#components.logger }
     return stopStrays(replicaFiles(this.#directory(name)), strays)
   }
 

@@ -1,4 +1,4 @@
-import { freeBytes, hasDamagedFrame } from '@dbcluster/base'
+import { BurstDetector, freeBytes, hasDamagedFrame } from '@dbcluster/base'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
 import { DAMAGED_FRAME, MENDED } from '../integrity/verified.js'
 import type { RaftView } from '../internals/raft-view.js'
@@ -6,7 +6,6 @@ import { bytesOf, replicaFiles } from '../internals/replica-files.js'
 import type { Verdict } from '../proof/verdict.js'
 import { tellFailure } from './host-errors.js'
 import type { Hosted } from './hosted.js'
-import { RebuildBudget } from './rebuild-budget.js'
 import { FLOOR_BYTES, noRoom } from './room-watch.js'
 import type { TaskQueues } from './task-queues.js'
 
@@ -21,6 +20,11 @@ export interface RebuildsComponents {
   readonly end: (name: string) => Promise<void>
 }
 
+/**
+ * The rebuilds for failed writes that one replica gets. An error that returns after each rebuild has a cause that a rebuild does not
+ * remove, for example an error of the application that the client did not recognize.
+ */
+const BUDGET = { rebuilds: 3, windowMs: 600_000 } as const
 /** A follower that has waited this long for a claim is rebuilt. */
 const DOUBT_MAX_MS = 15_000
 /** A write that has failed with this much free space, or with the size of its database, has not failed for lack of space. */
@@ -40,7 +44,7 @@ interface Suspect {
  */
 export class Rebuilds {
   readonly #components: RebuildsComponents
-  readonly #budget = new RebuildBudget()
+  readonly #spent = new Map<string, BurstDetector>()
   readonly #doubts = new WeakMap<Hosted, { readonly number: number | undefined; readonly sinceMs: number }>()
   readonly #suspects = new Map<string, Suspect>()
 
@@ -67,7 +71,7 @@ export class Rebuilds {
   /** A statement has failed on this replica for lack of space, memory or descriptors, or on a bad disk. Others may have applied it. */
   onFault(replica: Hosted, error: DbClusterError): void {
     if (this.#isEnding(replica)) return
-    const mayRebuild = this.#budget.take(replica.spec.database)
+    const mayRebuild = this.#spend(replica.spec.database)
     const then = mayRebuild ? 'it is rebuilt' : 'rebuilding it did not help, and is not tried again for now'
     const about = { database: replica.spec.database, error: error.message }
     this.#components.logger.error(`A replica could not carry out a statement: ${then}`, about)
@@ -101,7 +105,7 @@ export class Rebuilds {
     if (!(await hasDamagedFrame(replicaFiles(directory).wal))) return true
     if (this.#isEnding(replica)) return false
     // Without snapshots, the log would fill the disk. A comparison of the replicas finds what gets through.
-    if (!this.#budget.take(database)) return true
+    if (!this.#spend(database)) return true
     this.#components.logger.warn(MENDED, { database, finding: DAMAGED_FRAME })
     this.#rebuild(replica, new DbClusterError('DATABASE_UNAVAILABLE', `${DAMAGED_FRAME}: the replica restarts`))
     return false
@@ -143,8 +147,17 @@ export class Rebuilds {
 
   /** Drops what is known of a database that is no longer here. */
   forget(name: string): void {
-    this.#budget.forget(name)
+    this.#spent.delete(name)
     this.#suspects.delete(name)
+  }
+
+  /** Takes one rebuild from the budget of a database. @returns whether one was left */
+  #spend(name: string): boolean {
+    const spent = this.#spent.get(name) ?? new BurstDetector(BUDGET.rebuilds, BUDGET.windowMs)
+    this.#spent.set(name, spent)
+    const isLeft = !spent.isBurst(performance.now())
+    if (isLeft) spent.record(performance.now())
+    return isLeft
   }
 
   /** A doubt ends with the leader's claim, and the leader may take much longer for a write than this replica. */

@@ -169,15 +169,6 @@ export interface PlannedStop {
   readonly lastIndex?: number
 }
 
-/** A host that also gives access to the Raft logs of its replicas. */
-export interface ReplicaHostWithLogs extends ReplicaHost {
-  readonly logs: ReplicaLogs
-  readonly newReplicas: NewReplicas
-  readonly integrity: ReplicaIntegrity
-  /** Resolves when the status of a replica may have changed: at once, unless it rests. */
-  untilActive(name: string): Promise<void>
-}
-
 /** Makes replicas by writing their files. */
 export interface NewReplicas {
   /** Writes a sleeping replica. Its files are on disk when this resolves. */
@@ -191,6 +182,11 @@ export interface NewReplicas {
 
 /** Runs the rqlited processes of one node, one for each database that has a replica here. */
 export interface ReplicaHost {
+  readonly logs: ReplicaLogs
+  readonly newReplicas: NewReplicas
+  readonly integrity: ReplicaIntegrity
+  /** Resolves when the status of a replica may have changed: at once, unless it rests. */
+  untilActive(name: string): Promise<void>
   /** Starts it, after ending what runs of it. What a planned stop left is void before its process can exist. */
   start(request: HostedReplicaRequest, listener: HostedReplicaListener): void
   /**

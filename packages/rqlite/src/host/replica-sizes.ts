@@ -1,8 +1,7 @@
-import { lstatSync } from 'node:fs'
 import { lstat, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { countFrames, LruMap, readFrame, withWal } from '@dbcluster/base'
-import { type ReplicaFiles, replicaFiles } from '../internals/replica-files.js'
+import { bytesOf, type ReplicaFiles, replicaFiles } from '../internals/replica-files.js'
 
 /** How long the size of a directory is good for: what asks for many of them, asks again soon. */
 const DISK_FRESH_MS = 10_000
@@ -88,20 +87,11 @@ const bytesIn = async (directory: string): Promise<number> => {
 }
 
 /** New pages stay in the write-ahead log until rqlited takes a snapshot, so the main file alone may be far too small. */
-const dataBytes = ({ database, wal }: ReplicaFiles): number => bytesAfterLastCommit(wal) || sizeOf(database)
-
-/** 0 for a file that cannot be read. An order by size measures all replicas, and the thread pool would cost ten times the call itself. */
-const sizeOf = (path: string): number => {
-  try {
-    return lstatSync(path, { throwIfNoEntry: false })?.size ?? 0
-  } catch {
-    return 0
-  }
-}
+const dataBytes = ({ database, wal }: ReplicaFiles): number => bytesAfterLastCommit(wal) || bytesOf(database)
 
 /** The size of the database that the last frame of a write-ahead log states; 0 if that frame is no commit, or cannot be read. */
 const bytesAfterLastCommit = (path: string): number => {
-  if (sizeOf(path) === 0) return 0
+  if (bytesOf(path) === 0) return 0
   try {
     return withWal(path, (wal) => {
       const count = countFrames(wal)

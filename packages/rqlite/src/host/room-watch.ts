@@ -13,49 +13,34 @@ const TIGHT_AT = 4
 /** For what a replica writes until it is stopped, and for the node's own store. */
 export const FLOOR_BYTES = 16 * 1024 * 1024
 
-export interface RoomWatchInit {
-  readonly directory: string
+interface RoomWatchInit {
+  readonly dataDir: string
   /** Less free room than this is too little. @default 16 MiB */
-  readonly floorBytes: number | undefined
+  readonly roomFloorBytes?: number
+}
+
+interface RoomWatchComponents {
+  readonly logger: Logger
   /** Deletes what can be spared, as soon as room is short. */
   readonly makeRoom: () => Promise<void>
   /** Called once each time that room becomes tight, which is before writes fail. */
   readonly onTight: () => void
   /** Told once each time that room becomes short, and stays so. */
   readonly onShort: (freeBytes: number) => void
-  readonly onBack: (freeBytes: number) => void
 }
-
-/** Watches the disk of a node. */
-export const watchRoom = (
-  { dataDir, roomFloorBytes }: { readonly dataDir: string; readonly roomFloorBytes?: number },
-  {
-    logger,
-    makeRoom,
-    onShort,
-    onTight,
-  }: { readonly logger: Logger } & Pick<RoomWatchInit, 'makeRoom' | 'onShort' | 'onTight'>,
-): RoomWatch =>
-  new RoomWatch({
-    directory: dataDir,
-    floorBytes: roomFloorBytes,
-    makeRoom,
-    onTight,
-    onShort,
-    onBack: (free_bytes) =>
-      logger.info('The disk has free space again: replicas start', { data_dir: dataDir, free_bytes }),
-  })
 
 /** Watches the free room of a file system. Where that can't be learnt there is enough. */
 export class RoomWatch {
   readonly #init: RoomWatchInit
+  readonly #components: RoomWatchComponents
   #timer: NodeJS.Timeout | undefined
   #watching = false
   #tight = false
   #short = false
 
-  constructor(init: RoomWatchInit) {
+  constructor(init: RoomWatchInit, components: RoomWatchComponents) {
     this.#init = init
+    this.#components = components
   }
 
   /** Whether there was too little at the last look. */
@@ -77,7 +62,8 @@ export class RoomWatch {
 
   /** Looks now. @returns whether there is too little */
   async look(): Promise<boolean> {
-    const { floorBytes = FLOOR_BYTES, makeRoom, onTight, onShort, onBack } = this.#init
+    const { dataDir, roomFloorBytes: floorBytes = FLOOR_BYTES } = this.#init
+    const { logger, makeRoom, onTight, onShort } = this.#components
     const isShort = (freeBytes = Number.POSITIVE_INFINITY): boolean =>
       freeBytes < (this.#short ? BACK_AT * floorBytes : floorBytes)
     let freeBytes = await this.#freeBytes()
@@ -91,12 +77,14 @@ export class RoomWatch {
     const short = isShort(freeBytes)
     const changed = short !== this.#short
     this.#short = short
-    if (changed && freeBytes !== undefined) (short ? onShort : onBack)(freeBytes)
+    if (!changed || freeBytes === undefined) return short
+    if (short) onShort(freeBytes)
+    else logger.info('The disk has free space again: replicas start', { data_dir: dataDir, free_bytes: freeBytes })
     return short
   }
 
   #freeBytes(): Promise<number | undefined> {
-    return freeBytes(this.#init.directory).catch(() => undefined)
+    return freeBytes(this.#init.dataDir).catch(() => undefined)
   }
 
   #lookLater(): void {

@@ -27,12 +27,6 @@ const FAILURES: readonly KnownFailure[] = [
   { text: /^store not (?:open|ready)/, code: 'DATABASE_UNAVAILABLE', outcome: 'notApplied', hint: RETRY },
   { text: /^load in progress/, code: 'DATABASE_UNAVAILABLE', outcome: 'notApplied', hint: RETRY },
   {
-    text: /^stale read/,
-    code: 'DATABASE_UNAVAILABLE',
-    outcome: 'notApplied',
-    hint: 'ask the leader, or accept older data',
-  },
-  {
     // A deferred constraint is checked when the transaction ends.
     text: /^FOREIGN KEY constraint failed/,
     code: 'SQLITE_CONSTRAINT_FOREIGNKEY',

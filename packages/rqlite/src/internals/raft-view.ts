@@ -24,12 +24,6 @@ export interface RaftView {
   readonly fsmIndex: number
   /** The last entry that is in a snapshot; 0 before the first one. */
   readonly snapshotIndex: number
-  /**
-   * Log index as of which `servers` holds: of the configuration itself where rqlite tells it, else (8 to 10, all that
-   * were looked at) the commit index, which is at least that. Grows only, within one cluster. Use it of a leader, after
-   * a read through Raft; configurations are compared by their members, not by this.
-   */
-  readonly configurationIndex: number
   /** A candidate that has lost stays one until a higher term, even if it knows the leader. */
   readonly isCandidate?: boolean
   /** The database is idle, and the host has answered from its last status. */
@@ -94,8 +88,6 @@ export const raftViewOf = (store: unknown, expected?: string): RaftView => {
     appliedIndex: index(state.applied_index),
     fsmIndex: index(fsm_index),
     snapshotIndex: index(state.last_snapshot_index),
-    // hashicorp/raft's Stats always says 0 here: its GetConfiguration leaves the index out.
-    configurationIndex: index(state.latest_configuration_index) || index(state.commit_index),
     heartbeatMs: durationMs(heartbeat_timeout),
     lastContactMs: durationMs(state.last_contact),
     dataBytes: index(object(sqlite3).db_size),

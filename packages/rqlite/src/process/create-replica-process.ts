@@ -4,7 +4,6 @@ import { timingOf } from '../arguments/timing.js'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
 import { createRqliteClient, type RqliteClient, type RqliteClientInit } from '../client/rqlite-client.js'
 import { boundLog, lastLogLines, type ReplicaFiles, replicaFiles } from '../internals/replica-files.js'
-import { type Clock, createSystemClock } from './clock.js'
 import { launch } from './launch.js'
 import { createNodeProcessHost } from './node-process-host.js'
 import type { ProcessExit, ProcessHost, RunningProcess } from './process-host.js'
@@ -37,9 +36,8 @@ export interface ReplicaProcessInit extends Pick<RqliteClientInit, 'onFault' | '
 
 export interface ReplicaProcessComponents {
   readonly logger: Logger
-  /** @default the real ones */
+  /** @default the processes of this machine */
   readonly host?: ProcessHost
-  readonly clock?: Clock
 }
 
 /** A stop takes 15 ms. Two members that stop at the same moment may wait for each other, up to 10 s; killed, they lose nothing. */
@@ -62,7 +60,6 @@ class SupervisedReplica implements ReplicaProcess {
   readonly #files: ReplicaFiles
   readonly #logger: Logger
   readonly #host: ProcessHost
-  readonly #clock: Clock
   readonly #listeners = new Set<(state: ReplicaProcessState) => void>()
   #spec: ReplicaSpec
   #wake: ReplicaProcessInit['wake']
@@ -73,8 +70,9 @@ class SupervisedReplica implements ReplicaProcess {
   #error: DbClusterError | undefined
   #stopping: StopOptions = {}
   #probe: AbortController | undefined
-  #cancelTimer: () => void = () => undefined
-  #cancelLogCheck: () => void = () => undefined
+  /** Keeps Node.js alive, or a stop could end before its SIGKILL. */
+  #timer: NodeJS.Timeout | undefined
+  #logCheck: NodeJS.Timeout | undefined
   #cancelRenewal: () => void = () => undefined
 
   constructor(init: ReplicaProcessInit, components: ReplicaProcessComponents) {
@@ -86,7 +84,6 @@ class SupervisedReplica implements ReplicaProcess {
     this.#files = replicaFiles(init.spec.directory)
     this.#logger = components.logger.child({ database: init.spec.database })
     this.#host = components.host ?? createNodeProcessHost()
-    this.#clock = components.clock ?? createSystemClock()
     const { httpPort, raftId, security, clusterId } = init.spec
     const client = createRqliteClient({
       httpPort,
@@ -156,7 +153,7 @@ class SupervisedReplica implements ReplicaProcess {
 
   #dispatch(event: SupervisorEvent): void {
     const before = this.#machine
-    const { state, effects } = stepSupervisor(before, event, this.#policy, this.#clock.now())
+    const { state, effects } = stepSupervisor(before, event, this.#policy, performance.now())
     this.#machine = state
     if (state.phase === 'ready') this.#error = undefined
     if (state.phase !== 'starting') this.#probe?.abort()
@@ -191,15 +188,15 @@ class SupervisedReplica implements ReplicaProcess {
       case 'armBackoff':
         return this.#arm(effect.delayMs)
       case 'cancelTimer':
-        return this.#cancelTimer()
+        return clearTimeout(this.#timer)
       case 'release':
         return this.#release()
     }
   }
 
   #arm(delayMs: number): void {
-    this.#cancelTimer()
-    this.#cancelTimer = this.#clock.after(delayMs, () => this.#dispatch({ type: 'timerElapsed' }))
+    clearTimeout(this.#timer)
+    this.#timer = setTimeout(() => this.#dispatch({ type: 'timerElapsed' }), delayMs)
   }
 
   async #launch(incarnation: number): Promise<void> {
@@ -211,7 +208,6 @@ class SupervisedReplica implements ReplicaProcess {
         binary: this.#binary,
         files: this.#files,
         host: this.#host,
-        clock: this.#clock,
         logger: this.#logger,
         hasSlept: this.#wake !== undefined,
       }
@@ -219,9 +215,10 @@ class SupervisedReplica implements ReplicaProcess {
       this.#process = process
       this.#adopted = adopted
       if (this.#machine.phase === 'detached') return this.#release()
-      this.#watchLog()
+      clearInterval(this.#logCheck)
+      this.#logCheck = setInterval(() => void boundLog(this.#files, this.#logMaxBytes), LOG_CHECK_MS).unref()
       this.#cancelRenewal()
-      this.#cancelRenewal = watchRenewal(this.#spec, { clock: this.#clock, isAdopted: adopted }, () => this.#renew())
+      this.#cancelRenewal = watchRenewal(this.#spec, adopted, () => this.#renew())
       void process.exited.then((exit) => this.#onExited(incarnation, exit))
       this.#dispatch({ type: 'launched', incarnation })
     } catch (error) {
@@ -255,7 +252,7 @@ class SupervisedReplica implements ReplicaProcess {
 
   async #onExited(incarnation: number, exit: ProcessExit): Promise<void> {
     if (this.#machine.phase === 'detached') return
-    this.#cancelLogCheck()
+    clearInterval(this.#logCheck)
     this.#cancelRenewal()
     if (this.#machine.phase !== 'stopping' && this.#machine.phase !== 'killing') {
       const how = exit.signal ?? (exit.code === undefined ? 'unknown status' : `status ${exit.code}`)
@@ -269,15 +266,6 @@ class SupervisedReplica implements ReplicaProcess {
     this.#dispatch({ type: isRefused ? 'launchRefused' : 'exited', incarnation })
   }
 
-  #watchLog(): void {
-    this.#cancelLogCheck()
-    const check = (): void => {
-      void boundLog(this.#files, this.#logMaxBytes)
-      this.#watchLog()
-    }
-    this.#cancelLogCheck = this.#clock.after(LOG_CHECK_MS, check, true)
-  }
-
   /** Not every rqlited reads a new certificate while it runs, so a new process does. */
   #renew(): void {
     if (this.#machine.phase !== 'ready') return
@@ -287,7 +275,7 @@ class SupervisedReplica implements ReplicaProcess {
   }
 
   #release(): void {
-    this.#cancelLogCheck()
+    clearInterval(this.#logCheck)
     this.#cancelRenewal()
     this.#process?.release()
     this.#process = undefined

@@ -7,7 +7,6 @@ import { makeReplicaDirectories, type ReplicaFiles, rotateLog } from '../interna
 import { requireStartFromSnapshot } from '../internals/snapshot-files.js'
 import { moveVoters } from '../internals/voters-on-disk.js'
 import { settleSnapshot } from '../power/go-back.js'
-import type { Clock } from './clock.js'
 import type { ProcessHost, RunningProcess } from './process-host.js'
 import {
   type ProcessRecord,
@@ -24,7 +23,6 @@ export interface LaunchContext {
   readonly binary: RqliteBinary
   readonly files: ReplicaFiles
   readonly host: ProcessHost
-  readonly clock: Clock
   readonly logger: Logger
   /** The replica had its stop record until this start, so no process can be left. */
   readonly hasSlept?: boolean
@@ -75,7 +73,7 @@ export const launch = async (context: LaunchContext): Promise<Launched> => {
 }
 
 const adopt = async (
-  { spec, files, host, clock, logger }: LaunchContext,
+  { spec, files, host, logger }: LaunchContext,
   record: ProcessRecord | undefined,
 ): Promise<RunningProcess | undefined> => {
   const known = record?.process ?? undefined
@@ -85,6 +83,6 @@ const adopt = async (
   // Without a recorded process one may still have been started; then the directory in the arguments tells.
   const unsure = record === undefined ? await hasRaftState(spec.directory) : record.process === null
   if (found === undefined && !unsure) return undefined
-  await stopStrays(files, { host, clock, logger })
+  await stopStrays(files, { host, logger })
   return undefined
 }

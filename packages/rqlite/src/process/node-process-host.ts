@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { closeSync, openSync } from 'node:fs'
 import { isRqlitedOn, pidsByLastArgument, readProcArguments, readProcStat } from './proc-files.js'
 import type { ProcessExit, ProcessHost, ProcessIdentity, RunningProcess, Signal } from './process-host.js'
@@ -54,10 +55,7 @@ const runningChild = async (child: ChildProcess): Promise<RunningProcess> => {
   const exited = new Promise<ProcessExit>((resolve) => {
     child.once('exit', (code, signal) => resolve({ code: code ?? undefined, signal: signal ?? undefined }))
   })
-  await new Promise<void>((resolve, reject) => {
-    child.once('spawn', resolve)
-    child.once('error', reject)
-  })
+  await once(child, 'spawn')
   // A failing kill() is reported as an event too; unheard it would end this process.
   child.on('error', () => undefined)
   child.unref()

@@ -1,6 +1,7 @@
 import { type BigIntStats, readFileSync } from 'node:fs'
 import { readdir, readFile, readlink, stat } from 'node:fs/promises'
 import { basename, dirname, join, resolve } from 'node:path'
+import pLimit from 'p-limit'
 import { absent } from '../internals/absent.js'
 import { raftLogFile } from '../internals/raft-log.js'
 
@@ -37,15 +38,13 @@ export const readProcArguments = async (pid: number): Promise<readonly string[]>
 /** Each read takes several iterations of the event loop. One at a time, a busy node would need a minute for a few hundred processes. */
 const READS_AT_ONCE = 64
 
-/** The other processes whose command line ends with this argument. */
+/** The other processes whose command line ends with this argument; none where there is no /proc. */
 export const pidsByLastArgument = async (lastArgument: string): Promise<readonly number[]> => {
-  const waiting = (await listPids()).filter((pid) => pid !== process.pid).values()
-  const found: number[] = []
-  const search = async (): Promise<void> => {
-    for (const pid of waiting) if ((await readProcArguments(pid)).at(-1) === lastArgument) found.push(pid)
-  }
-  await Promise.all(Array.from({ length: READS_AT_ONCE }, search))
-  return found
+  const pids = ((await readdir('/proc').catch(absent)) ?? []).filter((name) => /^\d+$/.test(name)).map(Number)
+  const matches = async (pid: number): Promise<boolean> =>
+    pid !== process.pid && (await readProcArguments(pid)).at(-1) === lastArgument
+  const found = await pLimit(READS_AT_ONCE).map(pids, matches)
+  return pids.filter((_, at) => found[at])
 }
 
 /** Whether a process is an rqlited on this very directory. In a container, the same path is another directory. */
@@ -73,12 +72,3 @@ const statOf = (path: string): Promise<BigIntStats | undefined> => stat(path, { 
 
 const isSame = (one: BigIntStats | undefined, other: BigIntStats | undefined): boolean =>
   one !== undefined && one.dev === other?.dev && one.ino === other.ino
-
-/** All pids; empty where there is no /proc. */
-const listPids = async (): Promise<readonly number[]> => {
-  try {
-    return (await readdir('/proc')).filter((name) => /^\d+$/.test(name)).map(Number)
-  } catch (error) {
-    return absent(error) ?? []
-  }
-}

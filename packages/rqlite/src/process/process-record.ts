@@ -47,11 +47,10 @@ export const writeProcessRecord = async (files: ReplicaFiles, record: ProcessRec
 /** Undefined when there is none, or what is there isn't one. */
 export const readProcessRecord = async (files: ReplicaFiles): Promise<ProcessRecord | undefined> => {
   const value = await readMarkedFile(files.process)
-  return isRecord(value) ? value : undefined
+  return value && isRecord(value) ? value : undefined
 }
 
-const isRecord = (value: unknown): value is ProcessRecord => {
-  if (typeof value !== 'object' || value === null) return false
+const isRecord = (value: object): value is ProcessRecord => {
   const { process, clusterId, raftId, startKind } = value as Partial<ProcessRecord>
   const identified =
     process === null || (typeof process?.pid === 'number' && process.pid > 1 && typeof process.startTime === 'string')

@@ -64,7 +64,6 @@ export const readMember = async (
   directory: string,
 ): Promise<{ readonly clusterId: string; readonly raftId: string } | undefined> => {
   const value = await readMarkedFile(replicaFiles(directory).member)
-  if (typeof value !== 'object' || value === null) return undefined
-  const { clusterId, raftId } = value as { clusterId?: unknown; raftId?: unknown }
+  const { clusterId, raftId } = (value ?? {}) as { clusterId?: unknown; raftId?: unknown }
   return typeof clusterId === 'string' && typeof raftId === 'string' ? { clusterId, raftId } : undefined
 }

@@ -1,7 +1,6 @@
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import { certificateEnd } from '../arguments/security-files.js'
 import { CERTIFICATE_LIFETIME_MS } from '../security/raft-authority.js'
-import type { Clock } from './clock.js'
 
 /**
  * The time window for renewing a certificate. It opens when 40% of the certificate's lifetime is left, and closes when 25% is left.
@@ -17,17 +16,13 @@ const AGAIN_MS = 3_600_000
  * Calls `renew` when the certificate of a running replica is due for renewal, and then every hour until it is renewed.
  * @returns a function that stops watching
  */
-export const watchRenewal = (
-  spec: ReplicaSpec,
-  { clock, isAdopted }: { readonly clock: Clock; readonly isAdopted: boolean },
-  renew: () => void,
-): (() => void) => {
+export const watchRenewal = (spec: ReplicaSpec, isAdopted: boolean, renew: () => void): (() => void) => {
   if (spec.security === undefined) return () => undefined
   const lifetimeMs = spec.certificateLifetimeMs ?? CERTIFICATE_LIFETIME_MS
   const { first, last } = RENEWAL_SHARES
   const aheadMs = lifetimeMs * (last + (first - last) * Math.random())
   let ended = false
-  let cancel = (): void => undefined
+  let timer: NodeJS.Timeout | undefined
   let endsAtMs = 0
 
   const look = async (): Promise<void> => {
@@ -37,13 +32,13 @@ export const watchRenewal = (
     const waitMs = endsAtMs - aheadMs - Date.now()
     if (waitMs <= 0) renew()
     if (ended) return
-    cancel = clock.after(waitMs <= 0 ? AGAIN_MS : Math.min(waitMs, LOOK_EVERY_MS), () => void look(), true)
+    timer = setTimeout(() => void look(), waitMs <= 0 ? AGAIN_MS : Math.min(waitMs, LOOK_EVERY_MS)).unref()
   }
   if (isAdopted) void look()
   // A new process has a new certificate, and most processes end before the first check.
-  else cancel = clock.after(Math.min(first * lifetimeMs, LOOK_EVERY_MS), () => void look(), true)
+  else timer = setTimeout(() => void look(), Math.min(first * lifetimeMs, LOOK_EVERY_MS)).unref()
   return () => {
     ended = true
-    cancel()
+    clearTimeout(timer)
   }
 }

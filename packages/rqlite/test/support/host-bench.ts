@@ -11,7 +11,7 @@ import type { SnapshotPolicy } from '../../src/host/snapshots/snapshot-keeper.js
 import {
   createNodeProcessHost,
   createReplicaHost,
-  type ReplicaHostWithLogs,
+  type ReplicaHost,
   type ReplicaStart,
   type RqliteBinary,
 } from '../../src/index.js'
@@ -28,7 +28,7 @@ export type Told = 'ready' | 'failed' | 'lost' | 'damaged'
 /** One node's host, and what it was told to do and told. */
 export interface TestHost {
   readonly dataDir: string
-  readonly host: ReplicaHostWithLogs
+  readonly host: ReplicaHost
   readonly told: { readonly what: Told; readonly detail: string }[]
   /** Ports that were released. */
   readonly freed: string[]

@@ -19,7 +19,6 @@ export class ModelNetwork {
   readonly nodes: ModelNode[] = []
   readonly databases: Member[][]
   readonly followLoadAfterMs: number
-  isEnabled = true
   isLost = (_from: ModelNode, _to: ModelNode) => false
   sentBytes = 0
 
@@ -82,7 +81,7 @@ export class ModelNode {
       {
         logger: silentLogger,
         nodeOf: (raftId) => raftId,
-        isEnabled: () => network.isEnabled && !signal.aborted,
+        fallsAsleep: () => false,
         connectedPeers: () => network.nodes.filter((node) => node.isUp && node !== this).map((node) => node.peerId),
         send: (to, payload) => {
           const other = network.nodes.find((node) => node.peerId === to) as ModelNode

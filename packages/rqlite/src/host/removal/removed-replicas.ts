@@ -1,10 +1,9 @@
 import { existsSync } from 'node:fs'
-import { stat } from 'node:fs/promises'
 import type { CopyPosition, LogRead, SettingValues } from '@dbcluster/protocol'
 import { readCommitted } from '../../history/read-committed.js'
 import type { LogRange } from '../../history/replica-logs.js'
 import { raftLogEnd, raftLogFile } from '../../internals/raft-log.js'
-import { replicaFiles } from '../../internals/replica-files.js'
+import { bytesOf, replicaFiles } from '../../internals/replica-files.js'
 import { snapshotIndexByName } from '../../internals/snapshot-files.js'
 import { readMember } from '../../process/raft-state.js'
 import { hasUnheldCut } from '../logs/unheld-cuts.js'
@@ -126,7 +125,7 @@ const lookInto = async ({ name, setAsideMs, directory }: QuarantineEntry): Promi
   const last = await readLastState(directory)
   const member = await readMember(directory)
   const { database: file, wal } = replicaFiles(directory)
-  const bytes = (await sizeOf(file)) + (await sizeOf(wal))
+  const bytes = bytesOf(file) + bytesOf(wal)
   if (last === undefined || member === undefined || bytes === 0) return undefined
   const { generation, rank, appliedIndex, settings } = last
   const position = await positionOf(directory, appliedIndex).catch(() => undefined)
@@ -152,12 +151,6 @@ const positionOf = async (directory: string, appliedIndex: number | undefined): 
   const index = appliedIndex ?? (await readStopRecord(directory))?.lastIndex
   if (index !== undefined) return { recovery, index }
   // An empty WAL means that the database file equals the latest snapshot. rqlited empties the WAL at each snapshot and each start.
-  if ((await sizeOf(wal)) === 0) return { recovery, index: await snapshotIndexByName(directory) }
+  if (bytesOf(wal) === 0) return { recovery, index: await snapshotIndexByName(directory) }
   return { recovery, index: await raftLogEnd(directory), estimated: true }
 }
-
-const sizeOf = (file: string): Promise<number> =>
-  stat(file).then(
-    ({ size }) => size,
-    () => 0,
-  )

@@ -71,8 +71,7 @@ export class LaunchMarks {
 export const launchedMember = async (directory: string): Promise<Member | undefined> =>
   asMark(await readMarkedFile(replicaFiles(directory).launch)) ?? readMember(directory)
 
-const asMark = (value: unknown): LaunchMark | undefined => {
-  if (typeof value !== 'object' || value === null) return undefined
+const asMark = (value: object = {}): LaunchMark | undefined => {
   const { clusterId, raftId, launch } = value as Partial<LaunchMark>
   const valid = typeof clusterId === 'string' && typeof raftId === 'string' && Number.isSafeInteger(launch)
   return valid ? (value as LaunchMark) : undefined
