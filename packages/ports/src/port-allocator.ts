@@ -42,36 +42,11 @@ export interface RaftPortHistory {
   readonly barred: readonly number[]
 }
 
-/** Hands out ports, never one to two owners. */
-export interface PortAllocator {
-  /**
-   * A pair that no owner holds and that can be bound. Each port is the first possible one of these: the preferred port, a port of
-   * the owner's earlier ports, a random unused port, the port that has rested longest. An owner that holds a pair gets it again.
-   * @throws DbClusterError `PORTS_EXHAUSTED`
-   */
-  lease(owner: string, preferred?: PortPair, history?: RaftPortHistory): Promise<PortLease>
-  /** Takes a pair that is known from before, without a probe: its own process may sit on it. @throws DbClusterError `CONFLICT` */
-  reserve(owner: string, ports: PortPair): PortLease
-  /** The lease stays until released, under a new owner's name if given, whose former pair is given back. @throws DbClusterError `CONFLICT` when it ended before */
-  confirm(owner: string, newOwner?: string): PortLease
-  /** Gives the pair back; an owner without one is no error. */
-  release(owner: string): void
-  /**
-   * Gives the pair back while its owner sleeps. Others get it last. Several owners may rest on one port.
-   * @param ports the pair of an owner that was asleep before this allocator existed. @default the pair that it holds
-   */
-  rest(owner: string, ports?: PortPair): void
-  /** The pair of an owner. */
-  of(owner: string): PortLease | undefined
-  /** Pairs that could still be handed out at most. @param taken ports on which programs listen, replicas or others */
-  free(taken?: Readonly<Record<'http' | 'raft', readonly number[]>>): number
-}
-
 /** Makes an allocator. */
 export const createPortAllocator =
   (init: PortAllocatorInit) =>
   (components: PortAllocatorComponents): PortAllocator =>
-    new RandomPortAllocator(init, components)
+    new PortAllocator(init, components)
 
 type Kind = 'http' | 'raft'
 
@@ -79,7 +54,8 @@ const NO_HISTORY: RaftPortHistory = { own: [], barred: [] }
 
 const portsOf = ({ httpPort, raftPort }: PortPair): readonly number[] => [httpPort, raftPort]
 
-class RandomPortAllocator implements PortAllocator {
+/** Hands out ports, never one to two owners. */
+export class PortAllocator {
   readonly #init: Required<PortAllocatorInit>
   readonly #components: PortAllocatorComponents
   readonly #leases = new Map<string, PortLease>()
@@ -98,6 +74,11 @@ class RandomPortAllocator implements PortAllocator {
     this.#components = components
   }
 
+  /**
+   * A pair that no owner holds and that can be bound. Each port is the first possible one of these: the preferred port, a port of
+   * the owner's earlier ports, a random unused port, the port that has rested longest. An owner that holds a pair gets it again.
+   * @throws DbClusterError `PORTS_EXHAUSTED`
+   */
   lease(owner: string, preferred?: PortPair, history?: RaftPortHistory): Promise<PortLease> {
     this.#expire()
     const held = this.#leases.get(owner)
@@ -107,6 +88,7 @@ class RandomPortAllocator implements PortAllocator {
     return pending.finally(() => this.#pending.delete(owner))
   }
 
+  /** Takes a pair that is known from before, without a probe: its own process may sit on it. @throws DbClusterError `CONFLICT` */
   reserve(owner: string, ports: PortPair): PortLease {
     this.#expire()
     for (const port of portsOf(ports)) {
@@ -124,6 +106,7 @@ class RandomPortAllocator implements PortAllocator {
     return this.#hold({ owner, httpPort, raftPort, expiresAtMs: Number.POSITIVE_INFINITY })
   }
 
+  /** The lease stays until released, under a new owner's name if given, whose former pair is given back. @throws DbClusterError `CONFLICT` when it ended before */
   confirm(owner: string, newOwner = owner): PortLease {
     const lease = this.#leases.get(owner)
     if (lease === undefined) {
@@ -137,6 +120,7 @@ class RandomPortAllocator implements PortAllocator {
     return this.#hold({ ...lease, owner: newOwner, expiresAtMs: Number.POSITIVE_INFINITY })
   }
 
+  /** Gives the pair back; an owner without one is no error. */
   release(owner: string): void {
     this.#endRest(owner)
     const lease = this.#leases.get(owner)
@@ -146,6 +130,10 @@ class RandomPortAllocator implements PortAllocator {
     for (const port of portsOf(lease)) this.#letGo(port, owner)
   }
 
+  /**
+   * Gives the pair back while its owner sleeps. Others get it last. Several owners may rest on one port.
+   * @param ports the pair of an owner that was asleep before this allocator existed. @default the pair that it holds
+   */
   rest(owner: string, ports: PortPair | undefined = this.#leases.get(owner)): void {
     if (ports === undefined) return
     this.release(owner)
@@ -156,11 +144,13 @@ class RandomPortAllocator implements PortAllocator {
     }
   }
 
+  /** The pair of an owner. */
   of(owner: string): PortLease | undefined {
     this.#expire()
     return this.#leases.get(owner)
   }
 
+  /** Pairs that could still be handed out at most. @param taken ports on which programs listen, replicas or others */
   free(taken?: Readonly<Record<Kind, readonly number[]>>): number {
     this.#expire()
     const freeOf = (kind: Kind): number => {
