@@ -1,7 +1,8 @@
 import { LEVEL } from '@dbcluster/protocol'
+import type { Damage } from '@dbcluster/rqlite'
 import { beforeEach, describe, expect, test } from '@jest/globals'
 import type { CallerRequest } from '../src/core/caller-requests.js'
-import type { Damage, HostAnswer } from '../src/core/host-questions.js'
+import type { HostAnswer } from '../src/core/host-questions.js'
 import { LocalCluster, type LocalNode } from './support/local-cluster.js'
 
 const NODES = ['NodeA', 'NodeB', 'NodeC']

@@ -17,14 +17,6 @@ import { joinSettings } from './settings.js'
 import { compareStamped } from './stamped.js'
 import { joinSyncClaims } from './sync-claim.js'
 
-/** The join of two records, and which of them was missing something. */
-export interface RecordJoin<R extends MetadataRecord> {
-  /** The first one itself when it lacked nothing, else the second one itself when that lacked nothing. */
-  readonly record: R
-  readonly firstLacked: boolean
-  readonly secondLacked: boolean
-}
-
 /** Collects, part by part, which side was missing something. */
 class Tally {
   firstLacked = false
@@ -63,14 +55,12 @@ class Tally {
     return joined
   }
 
-  result<R extends MetadataRecord>(first: R, second: R, joined: () => R): RecordJoin<R> {
-    const { firstLacked, secondLacked } = this
-    const record = !firstLacked ? first : !secondLacked ? second : joined()
-    return { record, firstLacked, secondLacked }
+  result<R extends MetadataRecord>(first: R, second: R, joined: () => R): R {
+    return !this.firstLacked ? first : !this.secondLacked ? second : joined()
   }
 }
 
-const joinDatabases = (first: DatabaseRecord, second: DatabaseRecord): RecordJoin<DatabaseRecord> => {
+const joinDatabases = (first: DatabaseRecord, second: DatabaseRecord): DatabaseRecord => {
   const tally = new Tally()
   const { decree, deleted, established, placement } = tally.max<DatabaseCore>(
     first,
@@ -101,7 +91,7 @@ const joinDatabases = (first: DatabaseRecord, second: DatabaseRecord): RecordJoi
   }))
 }
 
-const joinNodes = (first: NodeRecord, second: NodeRecord): RecordJoin<NodeRecord> => {
+const joinNodes = (first: NodeRecord, second: NodeRecord): NodeRecord => {
   const tally = new Tally()
   const info = tally.max(first.info, second.info, compareStamped(first.info, second.info))
   const clock = tally.clocks(first.clock, second.clock)
@@ -109,7 +99,7 @@ const joinNodes = (first: NodeRecord, second: NodeRecord): RecordJoin<NodeRecord
 }
 
 /** A revocation is never undone: the record that has it wins, whatever grant comes with it. A later round is another key. */
-const joinKeys = (first: KeyRecord, second: KeyRecord): RecordJoin<KeyRecord> => {
+const joinKeys = (first: KeyRecord, second: KeyRecord): KeyRecord => {
   const tally = new Tally()
   const rounds = roundOf(first.grant) - roundOf(second.grant)
   const later = tally.max(first, second, rounds)
@@ -131,10 +121,11 @@ const joinKeys = (first: KeyRecord, second: KeyRecord): RecordJoin<KeyRecord> =>
 /**
  * The join of two records of one key: commutative, associative, idempotent, for any input whatever. No wall clock
  * decides anything.
+ * @returns the first one itself when it lacked nothing, else the second one itself when that lacked nothing
  * @throws DbClusterError `INTERNAL` when the keys differ
  */
-export const joinRecords = (first: MetadataRecord, second: MetadataRecord): RecordJoin<MetadataRecord> => {
-  if (first === second) return { record: first, firstLacked: false, secondLacked: false }
+export const joinRecords = (first: MetadataRecord, second: MetadataRecord): MetadataRecord => {
+  if (first === second) return first
   const sameKey = recordKey(first) === recordKey(second)
   if (sameKey && first.kind === 'database' && second.kind === 'database') return joinDatabases(first, second)
   if (sameKey && first.kind === 'node' && second.kind === 'node') return joinNodes(first, second)

@@ -37,14 +37,6 @@ export interface MetadataTableInit {
   readonly actor: string
 }
 
-/** What a merge did. */
-export interface MergeResult {
-  /** Records that this table now holds otherwise than before, each once: store them, and pass them on. */
-  readonly changed: readonly MetadataRecord[]
-  /** Records, as this table has them, of which an incoming version lacked something: the sender could be told. */
-  readonly stale: readonly MetadataRecord[]
-}
-
 /** A part of a list that is sorted by name. */
 export interface NameRange {
   /** It begins after this name, which need not exist. @default with the first name */
@@ -143,19 +135,19 @@ export class MetadataTable {
     return [...this.#keys.startingWith(prefix)].flatMap((key) => this.#records.get(key) ?? [])
   }
 
-  /** Takes in records from anywhere, in any order, any number of times. */
-  merge(incoming: readonly MetadataRecord[]): MergeResult {
+  /**
+   * Takes in records from anywhere, in any order, any number of times.
+   * @returns the records that this table now holds otherwise than before, each once: store them, and pass them on
+   */
+  merge(incoming: readonly MetadataRecord[]): readonly MetadataRecord[] {
     const changed = new Map<string, MetadataRecord>()
-    const stale = new Map<string, MetadataRecord>()
     for (const record of incoming) {
       const key = recordKey(record)
       const ours = this.#records.get(key)
-      const join = ours === undefined ? undefined : joinRecords(ours, record)
-      const joined = join?.record ?? record
-      if (join?.firstLacked !== false) changed.set(key, this.#set(key, joined))
-      if (join?.secondLacked || stale.has(key)) stale.set(key, joined)
+      const joined = ours === undefined ? record : joinRecords(ours, record)
+      if (joined !== ours) changed.set(key, this.#set(key, joined))
     }
-    return { changed: [...changed.values()], stale: [...stale.values()] }
+    return [...changed.values()]
   }
 
   /** {@link withDecree}. Each `put…` returns the record it changed, `undefined` when nothing changed. */

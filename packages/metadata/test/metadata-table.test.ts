@@ -37,12 +37,12 @@ const many = (count: number): MetadataRecord[] =>
   }))
 
 describe('merging', () => {
-  test('says what changed, each record once, and what the sender does not know', () => {
+  test('says what changed, each record once', () => {
     fc.assert(
       fc.property(fc.array(anyRecord, { maxLength: 8 }), fc.array(anyRecord, { maxLength: 8 }), (held, incoming) => {
         const table = tableOf('12D3A', held)
         const before = new Map(table.records().map((record) => [recordKey(record), record]))
-        const { changed, stale } = table.merge(structuredClone(incoming))
+        const changed = table.merge(structuredClone(incoming))
 
         const really = table.records().filter((record) => before.get(recordKey(record)) !== record)
         expect(changed.map(recordKey).sort()).toEqual(really.map(recordKey))
@@ -50,20 +50,7 @@ describe('merging', () => {
         for (const record of really) {
           expect(canonicalText(before.get(recordKey(record)))).not.toBe(canonicalText(record))
         }
-        for (const record of stale) expect(table.get(recordKey(record))).toBe(record)
-        expect(table.merge(incoming).changed).toEqual([])
-      }),
-      { numRuns: 300 },
-    )
-  })
-
-  test('calls an incoming record stale exactly when the table holds more than it', () => {
-    fc.assert(
-      fc.property(fc.array(anyRecord, { maxLength: 4 }), anyRecord, (held, incoming) => {
-        const table = tableOf('12D3A', held)
-        const { stale } = table.merge([structuredClone(incoming)])
-        const ours = table.get(recordKey(incoming))
-        expect(stale).toEqual(canonicalText(ours) === canonicalText(incoming) ? [] : [ours])
+        expect(table.merge(incoming)).toEqual([])
       }),
       { numRuns: 300 },
     )
@@ -243,7 +230,7 @@ describe('many nodes', () => {
         const tables = ['12D3A', '12D3B', '12D3C', '12D3D'].map((peerId) => tableOf(peerId))
         const late: (() => void)[] = []
         for (const { node, to, record, fate } of steps) {
-          const changed = tables[node]?.merge([record]).changed ?? []
+          const changed = tables[node]?.merge([record]) ?? []
           const deliver = (): void => void tables[to]?.merge(changed)
           if (fate === 'late') late.unshift(deliver)
           if (fate === 'delivered' || fate === 'doubled') deliver()

@@ -11,6 +11,20 @@ import type {
 } from '@dbcluster/protocol'
 import type { Verification } from './replica/integrity.js'
 
+/** The fields that a `seed` request passes on to the decree of its database. */
+export const CARRIED_FIELDS = [
+  'settings',
+  'signUp',
+  'stamp',
+  'template',
+  'templateGeneration',
+  'earlierEndMs',
+  'branchPoints',
+  'ancestors',
+] as const
+/** One of {@link CARRIED_FIELDS}. */
+export type CarriedField = (typeof CARRIED_FIELDS)[number]
+
 /** A log of pages that wants the next generation. */
 interface SyncClaimRequest {
   readonly log: string
@@ -82,21 +96,7 @@ export interface CallerRequests {
       readonly isFenced?: boolean
       readonly wake?: boolean | undefined
       readonly isChecked?: boolean | undefined
-    } & Partial<
-        Pick<
-          Decree,
-          | 'foreignKeys'
-          | 'settings'
-          | 'ifEmpty'
-          | 'signUp'
-          | 'stamp'
-          | 'template'
-          | 'templateGeneration'
-          | 'earlierEndMs'
-          | 'branchPoints'
-          | 'ancestors'
-        >
-      >,
+    } & Partial<Pick<Decree, 'foreignKeys' | 'ifEmpty' | CarriedField>>,
   ): EnsuredDatabase
   /**
    * Waits until a `seed` request with `ifEmpty` or `isFenced` needs the existing database sealed. The caller then seals the database and

@@ -13,6 +13,7 @@ import {
   type RosterMember,
   recordKey,
 } from '@dbcluster/protocol'
+import type { CallerResult } from './caller-requests.js'
 import type { CoordinatorConfig } from './config.js'
 import type { CoordinatorEffect, LogEffect } from './events.js'
 import { AcceptorTable } from './network/consensus/acceptor-table.js'
@@ -87,6 +88,11 @@ export abstract class CoreContext {
 
   emit(effect: CoordinatorEffect): void {
     this.effects.push(effect)
+  }
+
+  /** Answers a caller on this node. */
+  answer(askId: string, result: CallerResult): void {
+    this.emit({ type: 'answer', askId, result })
   }
 
   log(level: LogEffect['level'], message: string, fields: LogEffect['fields'] = {}): void {
@@ -218,7 +224,7 @@ export abstract class CoreContext {
   /** Merges records from another node. All that they say is on disk before the next message leaves. */
   merge(records: readonly MetadataRecord[]): void {
     this.#storeReports()
-    this.#keep(this.table.merge(records).changed)
+    this.#keep(this.table.merge(records))
   }
 
   /** Like {@link merge}, for an update whose sender expects no response. */
@@ -226,7 +232,7 @@ export abstract class CoreContext {
     const before = new Map(records.map(recordKey).map((key) => [key, this.table.get(key)]))
     const mayWait = (record: MetadataRecord): boolean =>
       this.#unstored.defer(before.get(recordKey(record)), record, this.nowMs)
-    this.#keep(this.table.merge(records).changed, undefined, mayWait)
+    this.#keep(this.table.merge(records), undefined, mayWait)
   }
 
   /** Stores a record that this node has changed, and sends it to all other nodes. */

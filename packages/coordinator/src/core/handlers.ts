@@ -216,11 +216,11 @@ const REQUESTS: { readonly [K in CallerRequest['kind']]: RequestHandler<K> } = {
   },
   cancelSeed: ({ context, creations }, askId, { name, seed }) => {
     creations.of(name)?.cancel(seed)
-    context.emit({ type: 'answer', askId, result: { ok: true } })
+    context.answer(askId, { ok: true })
   },
   closeAbandoned: ({ context, creations }, askId, { name }) => {
     creations.close(name)
-    context.emit({ type: 'answer', askId, result: { ok: true } })
+    context.answer(askId, { ok: true })
   },
   delete: ({ endings }, askId, request) => endings.ask(askId, request),
   hibernate: inSteps(hibernating),
@@ -270,7 +270,7 @@ const EVENTS: { readonly [T in CoordinatorEvent['type']]: EventHandler<T> } = {
   asked: (receivers, { askId, request }) => {
     const { context, levels } = receivers
     if (context.isDormant && !DORMANT_REQUESTS.has(request.kind))
-      return context.emit({ type: 'answer', askId, result: { ok: false, error: levels.refusal() } })
+      return context.answer(askId, { ok: false, error: levels.refusal() })
     const handle = REQUESTS[request.kind] as RequestHandler<CallerRequest['kind']>
     handle(receivers, askId, request)
   },

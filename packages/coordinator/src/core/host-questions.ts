@@ -1,23 +1,5 @@
 import type { ContentHash, DbClusterError, Decree, ReplicaAssignment, StopRecord } from '@dbcluster/protocol'
-import type { RaftPeer, RemovalReason, ReplicaDirectory, ReplicaNews } from '@dbcluster/rqlite'
-
-/** What is wrong with the files of a replica. */
-export type Damage = Extract<ReplicaNews, { readonly type: 'replicaDamaged' }>['damage']
-
-/** What the host has found in the files of a replica. It is empty if they allow no check. */
-export interface Verified {
-  /** Of the SQLite file of a sleeping replica. */
-  readonly checksum?: number
-  readonly damage?: Damage
-  /** The finding about a file that the host has mended, or rebuilds. */
-  readonly mended?: string
-}
-
-/** An entry of a Raft log. */
-export interface LogPosition {
-  readonly index: number
-  readonly term: number
-}
+import type { LogPosition, RaftPeer, RemovalReason, ReplicaDirectory, Verified } from '@dbcluster/rqlite'
 
 /** The position of a snapshot that is past the entry that was asked for. */
 interface LaterSnapshot {

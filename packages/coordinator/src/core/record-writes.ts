@@ -18,7 +18,7 @@ const asMember =
     const result = context.admitted
       ? write(context, request)
       : ({ ok: false, error: context.notAdmitted(action) } as const)
-    if (result !== undefined) context.emit({ type: 'answer', askId, result })
+    if (result !== undefined) context.answer(askId, result)
   }
 
 /** This node sends the key to all others at once, because each of them checks keys by itself. */

@@ -1,17 +1,9 @@
 import type { KeyValueStore } from '@dbcluster/metadata'
 import type { Network } from '@dbcluster/network'
 import type { ContentHash, DbClusterError, Logger, NodeInfo, StopRecord } from '@dbcluster/protocol'
-import type { ReplicaNews } from '@dbcluster/rqlite'
+import type { LogPosition, ReplicaNews, Verified } from '@dbcluster/rqlite'
 import type { CoordinatorEffect } from '../core/events.js'
-import type {
-  FoundReplica,
-  HostAnswer,
-  LogPosition,
-  PortOffer,
-  PortWish,
-  RaftSeen,
-  Verified,
-} from '../core/host-questions.js'
+import type { FoundReplica, HostAnswer, PortOffer, PortWish, RaftSeen } from '../core/host-questions.js'
 
 /** The effects of one or more types. */
 export type EffectOf<T extends CoordinatorEffect['type']> = Extract<CoordinatorEffect, { readonly type: T }>

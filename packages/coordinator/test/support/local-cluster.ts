@@ -9,11 +9,11 @@ import {
   OLDEST_LEVEL,
   type Roster,
 } from '@dbcluster/protocol'
+import type { Verified } from '@dbcluster/rqlite'
 import type { CallerResult } from '../../src/core/caller-requests.js'
 import { type CoordinatorInit, resolveConfig } from '../../src/core/config.js'
 import { CoordinatorCore } from '../../src/core/core.js'
 import type { CoordinatorEffect, CoordinatorEvent, LocalReplica, Memory, NodeCount } from '../../src/core/events.js'
-import type { Verified } from '../../src/core/host-questions.js'
 import type { LocalRaft } from './local-raft.js'
 
 export const INFO: NodeInfo = {

@@ -50,7 +50,7 @@ export class Operating extends Part {
   #answer(askId: string, answer: Answer): void {
     this.#requests.delete(askId)
     const result = 'code' in answer ? ({ ok: false, error: answer } as const) : ({ ok: true, ...answer } as const)
-    this.context.emit({ type: 'answer', askId, result })
+    this.context.answer(askId, result)
   }
 }
 

@@ -55,7 +55,7 @@ export class Settings extends Part {
   }
 
   change(askId: string, request: Request): void {
-    this.#begin(request, (result) => this.context.emit({ type: 'answer', askId, result }))
+    this.#begin(request, (result) => this.context.answer(askId, result))
   }
 
   /** Gives the record once it has every change that was confirmed before this call. */
@@ -66,7 +66,7 @@ export class Settings extends Part {
   /** Claims for embedded replicas need the same exchange. A sync waits for it, so a silent member must not delay it. */
   confirmSync(askId: string, { name, claim }: CallerRequest<'confirmSync'>): void {
     const { context } = this
-    const answer: Exchange['answer'] = (result) => context.emit({ type: 'answer', askId, result })
+    const answer: Exchange['answer'] = (result) => context.answer(askId, result)
     const request = { kind: 'changeSettings', name, change: {} } as const
     const before = this.#check(request)
     if (before instanceof DbClusterError) return answer({ ok: false, error: before })

@@ -1,4 +1,4 @@
-import { effectiveReplicas, pendingMove, wantedReplicas } from '@dbcluster/metadata'
+import { effectiveReplicas, pendingMove, toldState, wantedReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord, NodeMessageOf, ReplicaMove, ReplicaState } from '@dbcluster/protocol'
 import { type CoreContext, Part } from '../context.js'
 import { nodeCondition } from '../database/placement/repair-facts.js'
@@ -92,8 +92,7 @@ export class Moves extends Part {
 
   #ownState(name: string): ReplicaState | undefined {
     const record = this.context.usable(name)
-    const state = record?.replicas[this.context.self.peerId]?.value
-    return state?.clusterId === record?.decree.clusterId ? state : undefined
+    return record && toldState(record, this.context.self.peerId)
   }
 }
 

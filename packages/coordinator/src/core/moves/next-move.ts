@@ -1,4 +1,4 @@
-import { pendingMove, wantedReplicas } from '@dbcluster/metadata'
+import { pendingMove, toldState, wantedReplicas } from '@dbcluster/metadata'
 import type { NodeInfo } from '@dbcluster/protocol'
 import type { CoreContext } from '../context.js'
 import { refusalOf } from '../database/placement/refusal.js'
@@ -59,16 +59,13 @@ export const moveOf = (
   const record = view.context.usable(name)
   if (record?.decree.clusterId !== clusterId || role !== undefined || pendingMove(record) !== undefined)
     return undefined
-  const stateOf = (peerId: string) => {
-    const state = record.replicas[peerId]?.value
-    return state?.clusterId === clusterId ? state : undefined
-  }
-  const marks = Object.keys(record.replicas).map((peerId) => stateOf(peerId)?.move)
+  const marks = Object.keys(record.replicas).map((peerId) => toldState(record, peerId)?.move)
   if (marks.some((move) => move?.to === self.peerId && move.by === 'operator')) return undefined
   const voters = standingsOf(view, record)
   const own = voters.find(({ peerId }) => peerId === self.peerId)
   const isWell = voters.every(
-    ({ peerId, condition, caughtUp }) => condition === 'sound' && (caughtUp || stateOf(peerId)?.status === 'stopped'),
+    ({ peerId, condition, caughtUp }) =>
+      condition === 'sound' && (caughtUp || toldState(record, peerId)?.status === 'stopped'),
   )
   if (own === undefined || !isWell || voters.length !== wantedReplicas(record)) return undefined
   const staying = voters.filter((voter) => voter !== own)
@@ -76,7 +73,7 @@ export const moveOf = (
   const better = targets.filter((target) => {
     if (staying.some(({ peerId }) => peerId === target.peerId)) return false
     // The earlier move of this database away from `target`, if there was one.
-    const left = stateOf(target.peerId)?.move
+    const left = toldState(record, target.peerId)?.move
     const gain = present - crowding(target, staying)
     // Undo that move only to span more zones or hosts, and never if an operator ordered it.
     return gain > 0 ? left?.by !== 'operator' : gain === 0 && target.isEmptier && left === undefined

@@ -163,9 +163,8 @@ export class Replicas extends Part implements LocalReplicas {
   /** Removes a replica from memory. Callers that wait for it get an answer, because its deadlines go with it. */
   forget(name: string): void {
     const { readers = [], verifiers = [] } = this.get(name) ?? {}
-    for (const { askId } of readers)
-      this.context.emit({ type: 'answer', askId, result: { ok: true, proof: undefined } })
-    for (const { askId } of verifiers) this.context.emit({ type: 'answer', askId, result: { ok: true, ...UNKNOWN } })
+    for (const { askId } of readers) this.context.answer(askId, { ok: true, proof: undefined })
+    for (const { askId } of verifiers) this.context.answer(askId, { ok: true, ...UNKNOWN })
     this.#hosting.places.forget(name)
     for (const index of [this.#replicas, this.#warm, this.#deadlines, this.#stale, ...Object.values(this.#phases)])
       index.delete(name)

@@ -35,7 +35,7 @@ export const onDrain = (
   context.persist('draining', on ? true : undefined)
   context.log('info', on ? 'This node is being drained' : 'This node takes replicas again', {})
   const details = { draining: on, databases: replicas.size }
-  context.emit({ type: 'answer', askId, result: { ok: true, details } })
+  context.answer(askId, { ok: true, details })
 }
 
 /** Removes a member from the roster. The member must be down. */

@@ -1,4 +1,4 @@
-import type { Damage } from '../host-questions.js'
+import type { Damage } from '@dbcluster/rqlite'
 import { DAMAGED } from './disowned.js'
 import { lose } from './leaving.js'
 import { liveStates, mayBeSound } from './leniency.js'

@@ -26,7 +26,7 @@ export const onProofAsked = (
 ): void => {
   const readers = replicas.get(name)?.readers
   if (readers === undefined || readers.length >= MAX_READERS)
-    return context.emit({ type: 'answer', askId, result: { ok: true, proof: undefined } })
+    return context.answer(askId, { ok: true, proof: undefined })
   const reader = { askId, deadlineMs: context.nowMs + ANSWER_WITHIN_MS }
   replicas.update(name, (pass) => pass.become({ readers: [...readers, reader] }))
 }

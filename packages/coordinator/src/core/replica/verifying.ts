@@ -1,5 +1,6 @@
+import type { Verified } from '@dbcluster/rqlite'
 import type { CallerRequest } from '../caller-requests.js'
-import type { HostAnswer, HostQuestion, Verified } from '../host-questions.js'
+import type { HostAnswer, HostQuestion } from '../host-questions.js'
 import { hasEarlierFiles } from '../upgrader.js'
 import { comparisonOf } from './comparing.js'
 import { isAskedToVerify, onDamage } from './damage.js'
@@ -28,7 +29,7 @@ export const onVerifyAsked = (
   askId: string,
   { name, scrub, isForRead }: CallerRequest<'verify'>,
 ): void => {
-  const reply = (result: Verification): void => context.emit({ type: 'answer', askId, result: { ok: true, ...result } })
+  const reply = (result: Verification): void => context.answer(askId, { ok: true, ...result })
   if (replicas.get(name) === undefined) return reply(UNKNOWN)
   replicas.update(name, (pass) =>
     mayVerify(pass) ? askHost(pass, { askId, scrub, isForRead }) : reply(afterPeriod(pass)),
@@ -69,8 +70,7 @@ export const onVerified = ({ context, replicas }: Components, event: HostAnswer<
     noteAnswer(pass, event)
     if (askId !== undefined && event.answer !== undefined) result = resultOf(pass, { ...question, askId }, event.answer)
   })
-  if (askId !== undefined && result !== undefined)
-    context.emit({ type: 'answer', askId, result: { ok: true, ...result } })
+  if (askId !== undefined && result !== undefined) context.answer(askId, { ok: true, ...result })
 }
 
 /** Answers the callers whose comparison has ended. */

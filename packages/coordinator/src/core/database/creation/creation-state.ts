@@ -1,4 +1,5 @@
 import type { DatabaseRecord, Decree } from '@dbcluster/protocol'
+import type { CarriedField } from '../../caller-requests.js'
 import type { Round } from './round.js'
 import type { Seeding } from './seeding.js'
 
@@ -10,20 +11,7 @@ export interface CreationRequester {
   /** Whether the caller wants the new database awake. */
   readonly wake: boolean
   /** The caller's options for a new database. A caller with a `seed` accepts only the database that is made from that file. */
-  readonly wanted: Pick<
-    Decree,
-    | 'replicationFactor'
-    | 'foreignKeys'
-    | 'seed'
-    | 'settings'
-    | 'signUp'
-    | 'stamp'
-    | 'template'
-    | 'templateGeneration'
-    | 'earlierEndMs'
-    | 'branchPoints'
-    | 'ancestors'
-  > & {
+  readonly wanted: Pick<Decree, 'replicationFactor' | 'foreignKeys' | 'seed' | CarriedField> & {
     /** A majority of the replicas is enough while nodes are away. */
     readonly onMajority?: true
   }

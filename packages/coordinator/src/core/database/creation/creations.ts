@@ -1,6 +1,6 @@
 import { wantedReplicas } from '@dbcluster/metadata'
 import { type Accepted, DbClusterError, finalName, type NodeMessageOf } from '@dbcluster/protocol'
-import type { CallerRequest, CallerResult } from '../../caller-requests.js'
+import { CARRIED_FIELDS, type CallerRequest, type CallerResult } from '../../caller-requests.js'
 import { type CoreContext, Part } from '../../context.js'
 import type { Leases } from '../../network/consensus/leases.js'
 import type { Health } from '../../network/health.js'
@@ -38,9 +38,9 @@ export class Creations extends Part {
   /** Joins the creation of this name, or begins it. */
   ensure(askId: string, { name, wake = true }: CallerRequest<'ensure'>): void {
     const record = this.context.usable(name)
-    if (record !== undefined) return this.#answer(askId, { ok: true, record, created: false })
+    if (record !== undefined) return this.context.answer(askId, { ok: true, record, created: false })
     const error = this.#refusal(name)
-    if (error !== undefined) return this.#answer(askId, { ok: false, error })
+    if (error !== undefined) return this.context.answer(askId, { ok: false, error })
     const caller = { ...this.#callerOf(askId), wake }
     const creation = this.#join(name, caller)
     if (creation === undefined) return
@@ -61,53 +61,29 @@ export class Creations extends Part {
 
   /** Makes the database from a SQLite file on this node. */
   seed(askId: string, request: CallerRequest<'seed'>): void {
-    const {
-      name,
-      seed,
-      bytes,
-      settings,
-      signUp,
-      stamp,
-      template,
-      templateGeneration,
-      earlierEndMs,
-      branchPoints,
-      ancestors,
-      wake = true,
-    } = request
+    const { name, seed, bytes, wake = true } = request
     const record = this.context.usable(name)
-    if (record?.decree.seed === seed) return this.#answer(askId, { ok: true, record, created: false })
+    if (record?.decree.seed === seed) return this.context.answer(askId, { ok: true, record, created: false })
     const running = this.#running.get(name)
     const same = running?.callers.find(({ wanted }) => wanted.seed === seed)
     if (same !== undefined) return void running?.callers.push({ ...same, askId, wake })
     const seeding = new Seeding(this.context, request)
     const isBusy = running?.seeding !== undefined || (otherSeeder(this.context, name) !== undefined && !seeding.hasTwin)
     const error = seeding.refusal ?? (isBusy ? beingSeeded(this.context, name) : this.#refusal(name))
-    if (error !== undefined) return this.#answer(askId, { ok: false, error })
+    if (error !== undefined) return this.context.answer(askId, { ok: false, error })
     const { untilMs, wanted } = this.#callerOf(askId)
     const { foreignKeys = wanted.foreignKeys } = request
-    const seeded = {
-      ...wanted,
-      replicationFactor: this.#replicasOfSeed(name),
-      foreignKeys,
-      seed,
-      ...(settings && { settings }),
-      ...(signUp && { signUp }),
-      ...(stamp && { stamp }),
-      ...(template && { template }),
-      ...(templateGeneration && { templateGeneration }),
-      ...(earlierEndMs && { earlierEndMs }),
-      ...(branchPoints && { branchPoints }),
-      ...(ancestors && { ancestors }),
-    }
+    const carried = Object.fromEntries(
+      CARRIED_FIELDS.flatMap((field) => (request[field] ? [[field, request[field]]] : [])),
+    )
+    const seeded = { ...wanted, replicationFactor: this.#replicasOfSeed(name), foreignKeys, seed, ...carried }
     const seeder = { askId, wake, untilMs: untilMs + bytes / SEED_BYTES_PER_MS, wanted: seeded, seeding }
     this.#begin(name, [seeder, ...(running?.callers ?? [])]).propose()
   }
 
   sealSeed(askId: string, { name, seed, sealed }: CallerRequest<'sealSeed'>): void {
     const creation = this.#running.get(name)
-    if (creation?.seeding?.request.seed !== seed)
-      return this.context.emit({ type: 'answer', askId, result: { ok: true, due: undefined } })
+    if (creation?.seeding?.request.seed !== seed) return this.context.answer(askId, { ok: true, due: undefined })
     creation.seeding.onSealAsked(askId, sealed)
     creation.hasNews = true
   }
@@ -196,12 +172,8 @@ export class Creations extends Part {
     const untilMs = nowMs + config.creationTimeoutMs + (seeding?.request.bytes ?? 0) / SEED_BYTES_PER_MS
     if (askId === undefined) return
     if (result.ok) this.#components.firstWakes.add({ askId, record: result.record, wake, untilMs })
-    else this.#answer(askId, result)
+    else this.context.answer(askId, result)
     seeding?.end()
-  }
-
-  #answer(askId: string, result: CallerResult<'ensure'>): void {
-    this.context.emit({ type: 'answer', askId, result })
   }
 
   /** The lowest live peer id with room for a replica. */

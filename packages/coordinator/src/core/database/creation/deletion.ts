@@ -129,7 +129,7 @@ export class Deletions extends Part {
   #end(name: string, { askIds }: Deletion, result: CallerResult<'delete'>): void {
     this.#open.delete(name)
     if (result.ok) return this.#tombstones.spread(result.record, askIds)
-    for (const askId of askIds) this.context.emit({ type: 'answer', askId, result })
+    for (const askId of askIds) this.context.answer(askId, result)
   }
 }
 

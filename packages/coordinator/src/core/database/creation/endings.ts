@@ -1,6 +1,6 @@
 import { refusalIfProtected, settingsOf } from '@dbcluster/metadata'
 import { type Ballot, type DatabaseRecord, DbClusterError, lifeOf, type NodeMessageOf } from '@dbcluster/protocol'
-import type { CallerRequest, CallerResult } from '../../caller-requests.js'
+import type { CallerRequest } from '../../caller-requests.js'
 import { type CoreContext, Part } from '../../context.js'
 import { memoryOf } from '../../network/consensus/acceptor-memory.js'
 import type { EndState } from '../../network/consensus/end-state.js'
@@ -45,7 +45,7 @@ export class Endings extends Part {
     const record = context.usable(name)
     const isOther = record !== undefined && lifeOf(record) !== (life ?? lifeOf(record))
     if (record === undefined || isOther || record.decree.generation !== (sealed ?? record.decree.generation))
-      return this.#answer(askId, { ok: false, error: nothingToDelete(name) })
+      return this.context.answer(askId, { ok: false, error: nothingToDelete(name) })
     const { generation } = record.decree
     if (sealed !== undefined) return this.#deletions.makeWay(name, generation, [askId])
     const untilMs = context.nowMs + context.config.creationTimeoutMs
@@ -132,7 +132,8 @@ export class Endings extends Part {
     if (outcome === 'lost') return
     open.isProposed = false
     open.expires = false
-    if (error !== undefined) for (const { askId } of open.callers.splice(0)) this.#answer(askId, { ok: false, error })
+    if (error !== undefined)
+      for (const { askId } of open.callers.splice(0)) this.context.answer(askId, { ok: false, error })
   }
 
   #carryOut(name: string, { generation, callers }: Ending): void {
@@ -147,7 +148,7 @@ export class Endings extends Part {
     for (const { askId, life, erases = false } of callers) {
       if (record?.deleted && record.decree.generation >= generation) this.#tombstones.spread(record, [askId])
       else if (isProposed)
-        this.#answer(askId, { ok: false, error: mayBeDeleted(name, 'another database took its name') })
+        this.context.answer(askId, { ok: false, error: mayBeDeleted(name, 'another database took its name') })
       else this.ask(askId, { kind: 'delete', name, life, erases })
     }
   }
@@ -159,16 +160,12 @@ export class Endings extends Part {
     open.callers = open.callers.filter((caller) => !late.includes(caller))
     const why = `no majority of the ${context.members.length} nodes voted within ${context.config.creationTimeoutMs} ms`
     const error = open.isProposed || own?.accepted?.ends ? mayBeDeleted(name, why) : notDeleted(name, why)
-    for (const { askId } of late) this.#answer(askId, { ok: false, error })
+    for (const { askId } of late) this.context.answer(askId, { ok: false, error })
   }
 
   /** Gives another proposer time. The wait differs from node to node. */
   #after(waitMs: number): number {
     return this.context.nowMs + waitMs * (1 + this.context.stagger)
-  }
-
-  #answer(askId: string, result: CallerResult<'delete'>): void {
-    this.context.emit({ type: 'answer', askId, result })
   }
 }
 

@@ -1,4 +1,4 @@
-import { effectiveReplicas } from '@dbcluster/metadata'
+import { effectiveReplicas, toldState } from '@dbcluster/metadata'
 import type { DatabaseRecord, NodeMessageOf, ReplicaState } from '@dbcluster/protocol'
 import { Part } from '../../context.js'
 
@@ -53,7 +53,7 @@ export class FirstWakes extends Part {
       const record = present?.decree.clusterId === waiting.record.decree.clusterId ? present : undefined
       if (record !== undefined && (this.#waits(waiting, record) || this.#spreads(waiting))) continue
       this.#waiting.delete(waiting)
-      this.#answer(waiting.askId, record ?? waiting.record)
+      this.context.answer(waiting.askId, { ok: true, record: record ?? waiting.record, created: true })
     }
   }
 
@@ -63,13 +63,11 @@ export class FirstWakes extends Part {
 
   #waits(waiting: Waiting, record: DatabaseRecord): boolean {
     const { context } = this
-    const { name, decree, replicas } = record
+    const { name, decree } = record
     const { clusterId } = decree
     const run = waiting.wake ? 1 : 0
     const placed = effectiveReplicas(record).map(({ peerId }) => peerId)
-    const stateOf = (peerId: string): ReplicaState | undefined =>
-      replicas[peerId]?.value.clusterId === clusterId ? replicas[peerId].value : undefined
-    const behind = placed.filter((peerId) => !hasReached(stateOf(peerId), run))
+    const behind = placed.filter((peerId) => !hasReached(toldState(record, peerId), run))
     const awaited = behind.filter((peerId) => context.isLive(peerId))
     if (behind.length < placed.length / 2) waiting.untilMs = Math.min(waiting.untilMs, context.nowMs + REST_MS)
     if (waiting.wake && context.isDue(waiting.againMs)) {
@@ -77,10 +75,6 @@ export class FirstWakes extends Part {
       for (const peerId of awaited) context.send(peerId, { type: 'DATABASE_WAKEUP_REQUEST', name, clusterId, run })
     }
     return awaited.length > 0 && !context.isDue(waiting.untilMs)
-  }
-
-  #answer(askId: string, record: DatabaseRecord): void {
-    this.context.emit({ type: 'answer', askId, result: { ok: true, record, created: true } })
   }
 }
 

@@ -1,6 +1,6 @@
 import { refusalIfProtected, refusalIfReadOnly } from '@dbcluster/metadata'
 import { type DatabaseRecord, DbClusterError, type Decree, successorName } from '@dbcluster/protocol'
-import type { CallerRequest, DueSeal } from '../../caller-requests.js'
+import type { CallerRequest } from '../../caller-requests.js'
 import type { CoreContext } from '../../context.js'
 import { isVoid } from '../../network/consensus/proposal.js'
 import { nextGeneration, otherSeeder } from './generations.js'
@@ -79,17 +79,13 @@ export class Seeding {
     const askId = this.#requested < generation ? this.#sealers.shift() : undefined
     if (askId === undefined) return true
     this.#requested = generation
-    this.#answer(askId, { record, generation })
+    this.#context.answer(askId, { ok: true, due: { record, generation } })
     return true
   }
 
   /** Answers the open `sealSeed` requests, because the `seed` request has ended. */
   end(): void {
-    for (const askId of this.#sealers.splice(0)) this.#answer(askId, undefined)
-  }
-
-  #answer(askId: string, due: DueSeal | undefined): void {
-    this.#context.emit({ type: 'answer', askId, result: { ok: true, due } })
+    for (const askId of this.#sealers.splice(0)) this.#context.answer(askId, { ok: true, due: undefined })
   }
 }
 

@@ -44,7 +44,7 @@ export class Tombstones extends Part {
       const mayCommit = holders.filter(({ peerId }) => silent.includes(peerId)).length > holders.length / 2
       if (silent.length === 0 || context.isDue(beganAtMs + (mayCommit ? MAY_COMMIT_MS : SILENT_MS))) {
         this.#open.delete(exchangeId)
-        for (const askId of askIds) context.emit({ type: 'answer', askId, result: { ok: true, record } })
+        for (const askId of askIds) context.answer(askId, { ok: true, record })
       } else if (context.isDue(open.againMs)) {
         open.againMs = context.nowMs + context.config.retryMs
         for (const peerId of silent) context.send(peerId, { type: 'DATABASE_SETTINGS_REQUEST', exchangeId, record })

@@ -1,4 +1,4 @@
-import { effectiveReplicas, pendingMove, wantedReplicas } from '@dbcluster/metadata'
+import { effectiveReplicas, pendingMove, toldState, wantedReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
 import type { Health } from '../../network/health.js'
@@ -20,12 +20,11 @@ export const standingsOf = (
   record: DatabaseRecord,
   raftIds = effectiveReplicas(record).map(({ raftId }) => raftId),
 ): readonly VoterStanding[] => {
-  const { decree, placement, replicas } = record
+  const { decree, placement } = record
   const placed = [...decree.replicas, ...(placement?.replicas ?? [])]
   const voters = raftIds.map((raftId): VoterStanding => {
     const peerId = peerOfRaftId(raftId)
-    const reported = replicas[peerId]?.value
-    const state = reported?.clusterId === decree.clusterId ? reported : undefined
+    const state = toldState(record, peerId)
     // Find out which replica the node's report is about. A report without an address is about the replica made at the database's creation.
     const subject = state && (state.address ?? decree.replicas.find((replica) => replica.peerId === peerId))
     const status = subject?.raftId === raftId ? state?.status : undefined
