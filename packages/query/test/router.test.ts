@@ -72,7 +72,6 @@ const fakeReplica = (fake: FakeReplica): HostedReplica & { readonly calls: strin
     appliedIndex: 1,
     fsmIndex: 1,
     snapshotIndex: 0,
-    servers: [],
     voters: [],
   })
   const client: Partial<RqliteClient> = {

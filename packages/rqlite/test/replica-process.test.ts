@@ -272,8 +272,6 @@ describe('three replicas', () => {
       details: { outcome: 'notApplied' },
     })
     await one.process.client.execute([{ sql: 'CREATE TABLE t (a)' }, { sql: 'INSERT INTO t VALUES (1)' }])
-    const nodes = await one.process.client.nodes()
-    expect(nodes.filter(({ reachable }) => reachable)).toHaveLength(3)
 
     process.kill(pidOf(one.process), 'SIGSTOP')
     const others = [two.process.client, three.process.client]

@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -13,8 +13,8 @@ import {
   createReplicaSecurity,
   describeRqlited,
   findRqlited,
+  type HostedReplica,
   type ReplicaHost,
-  type RqliteClient,
   type RqliteResult,
 } from '@dbcluster/rqlite'
 import { deriveKey, randomHex, systemClock } from '@dbcluster/runtime'
@@ -145,15 +145,15 @@ export const createLocalNetwork = async (config: Partial<CoordinatorInit> = {}):
   }
 
   /** Asks until one is found: after a change there is none for a moment. */
-  const leaderOf = async (name: string): Promise<RqliteClient> => {
+  const leaderOf = async (name: string): Promise<HostedReplica> => {
     for (;;) {
       const nodes = [...running.values()]
       const [known, ...others] = new Set(nodes.map(({ coordinator }) => coordinator.database(name)?.decree.clusterId))
       // Where the database was replaced, the replicas of the one before go on until their nodes know.
       for (const { replicas } of others.length === 0 ? nodes : []) {
-        const { client, clusterId } = replicas.get(name) ?? {}
-        if (client === undefined || clusterId !== known) continue
-        if ((await replicas.proveVoters(name))?.isLeader === true) return client
+        const replica = replicas.get(name)
+        if (replica === undefined || replica.clusterId !== known) continue
+        if ((await replicas.proveVoters(name))?.isLeader === true) return replica
       }
       await pause(20)
     }
@@ -164,7 +164,7 @@ export const createLocalNetwork = async (config: Partial<CoordinatorInit> = {}):
     const statements = sql.map((text) => ({ sql: text }))
     const isRead = sql.every((text) => text.startsWith('SELECT'))
     for (;;) {
-      const client = await leaderOf(name)
+      const { client } = await leaderOf(name)
       try {
         return await client.execute(statements, { returnsRows: true })
       } catch (thrown) {
@@ -174,13 +174,13 @@ export const createLocalNetwork = async (config: Partial<CoordinatorInit> = {}):
     }
   }
 
-  /** rqlited refuses a backup while the host takes a snapshot. */
+  /** A snapshot moves all writes into the main file. */
   const copy = async (name: string): Promise<Buffer> => {
     for (;;) {
-      const pieces: Uint8Array[] = []
       try {
-        for await (const piece of (await leaderOf(name)).backup('sqlite', { timeoutMs: 600_000 })) pieces.push(piece)
-        return Buffer.concat(pieces)
+        const { client, file } = await leaderOf(name)
+        await client.snapshot({ timeoutMs: 600_000 })
+        return await readFile(file)
       } catch (thrown) {
         if (!errorTraits(toDbClusterError(thrown).code).retryable) throw thrown
       }

@@ -30,11 +30,7 @@ export const status: Check = {
     expectValue('a term above 0, also of the last entry', view.term > 0 && view.lastLogTerm === view.term, true)
     for (const field of ['lastLogIndex', 'commitIndex', 'appliedIndex', 'fsmIndex'] as const)
       expectValue(`${field} after one more write`, view[field], before.lastLogIndex + 1)
-    const authorization = basicAuthorization(lab.security.credentials(one.spec.clusterId)[0])
-    const response = await fetch(`http://127.0.0.1:${one.assignment.httpPort}/status`, {
-      headers: { authorization },
-      signal: lab.signal,
-    })
+    const response = await get(lab, one, '/status')
     return /"suffrage":\s*"voter"/.test(await response.text()) ? 'it writes `voter` in lower case' : undefined
   },
 }
@@ -103,7 +99,8 @@ export const startFromFile: Check = {
     const [source, copy] = [await lab.founder(), await lab.replica()]
     const seed = '5eed'.repeat(8)
     await mkdir(join(copy.dataDir, 'seeds'))
-    await writeFile(join(copy.dataDir, 'seeds', `${seed}.sqlite`), source.client.backup('sqlite'))
+    const backup = await get(lab, source, '/db/backup')
+    await writeFile(join(copy.dataDir, 'seeds', `${seed}.sqlite`), Buffer.from(await backup.arrayBuffer()))
     await copy.create(seed)
     await copy.restart()
     await copy.write(2)
@@ -187,4 +184,10 @@ const isAnswered = async (options: ConnectionOptions, signal: AbortSignal): Prom
   } finally {
     socket.destroy()
   }
+}
+
+/** Requests what the node's client never needs. */
+const get = (lab: Lab, { spec }: LabReplica, path: string): Promise<Response> => {
+  const authorization = basicAuthorization(lab.security.credentials(spec.clusterId)[0])
+  return fetch(`http://127.0.0.1:${spec.httpPort}${path}`, { headers: { authorization }, signal: lab.signal })
 }

@@ -1,5 +1,4 @@
-import { Deadline } from '@dbcluster/base'
-import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
+import { DbClusterError } from '@dbcluster/protocol'
 import { Pool } from 'undici'
 import { connectionError, notLeaderError, type RequestKind, unknownOutcome } from './request-error.js'
 import type { CallOptions } from './types.js'
@@ -31,8 +30,6 @@ export interface HttpChannelInit {
 /** Keep-alive HTTP to one rqlited on loopback. Redirects are not followed: they mean "not the leader". */
 export interface HttpChannel {
   send(request: HttpRequest, options?: CallOptions): Promise<HttpReply>
-  /** As `send`, with the body as it comes; the caller reads it to its end or returns early. */
-  stream(request: HttpRequest, options?: CallOptions): AsyncGenerator<Uint8Array, void, void>
   close(): Promise<void>
 }
 
@@ -102,41 +99,13 @@ export const createHttpChannel = (init: HttpChannelInit): HttpChannel => {
     })
   }
 
-  async function* stream(request: HttpRequest, options: CallOptions = {}): AsyncGenerator<Uint8Array, void, void> {
-    const { timeoutMs = init.timeoutMs, signal } = options
-    const deadline = new Deadline(timeoutMs)
-    if (signal?.aborted === true) deadline.cancel()
-    signal?.addEventListener('abort', deadline.cancel)
-    try {
-      if (deadline.signal.aborted) throw cancelled(request, 'notSent')
-      const { method, path, body = null } = request
-      init.onRequest?.(purposeOf(path))
-      const reply = await pool.request({ method, path, body, headers: headersOf(request), signal: deadline.signal })
-      if (isRedirect(reply.statusCode)) {
-        await reply.body.dump()
-        throw notLeader(request, String(reply.headers.location ?? ''))
-      }
-      for await (const chunk of reply.body) yield chunk as Uint8Array
-      if (reply.statusCode !== 200) throw unknownOutcome(request, `status ${reply.statusCode}`)
-    } catch (cause) {
-      // The deadline's own error does not say whether the request was applied.
-      if (isDbClusterError(cause) && cause !== deadline.error) throw cause
-      if (deadline.error?.code === 'TIMEOUT') throw timedOut(request, timeoutMs, cause)
-      if (signal?.aborted === true) throw cancelled(request, 'unknown', cause)
-      throw connectionError(request, cause)
-    } finally {
-      signal?.removeEventListener('abort', deadline.cancel)
-      deadline.end()
-    }
-  }
-
-  return { send, stream, close: () => pool.destroy() }
+  return { send, close: () => pool.destroy() }
 }
 
 const purposeOf = (path: string): Purpose => {
   if (/^\/db\/(?:execute|request)/.test(path)) return 'write'
   if (path.startsWith('/db/query')) return 'read'
-  return /^\/(?:status|readyz|nodes|debug)/.test(path) ? 'poll' : 'other'
+  return /^\/(?:status|readyz|debug)/.test(path) ? 'poll' : 'other'
 }
 
 const isRedirect = (status: number): boolean => status >= 300 && status < 400
@@ -144,17 +113,16 @@ const isRedirect = (status: number): boolean => status >= 300 && status < 400
 const notLeader = (request: HttpRequest, location: string): DbClusterError =>
   notLeaderError(request, location === '' ? undefined : location.split('?')[0])
 
-const timedOut = (request: HttpRequest, timeoutMs: number, cause?: unknown): DbClusterError =>
+const timedOut = (request: HttpRequest, timeoutMs: number): DbClusterError =>
   request.writes
-    ? unknownOutcome(request, `no answer within ${timeoutMs} ms`, cause)
+    ? unknownOutcome(request, `no answer within ${timeoutMs} ms`)
     : new DbClusterError('TIMEOUT', `${request.what}: no answer within ${timeoutMs} ms`, {
         hint: 'allow it more time, or ask for less',
         details: { outcome: 'unknown', timeoutMs },
-        cause,
       })
 
-const cancelled = (request: HttpRequest, outcome: 'notSent' | 'unknown', cause?: unknown): DbClusterError =>
-  new DbClusterError('CANCELLED', `${request.what}: cancelled by the caller`, { details: { outcome }, cause })
+const cancelled = (request: HttpRequest, outcome: 'notSent' | 'unknown'): DbClusterError =>
+  new DbClusterError('CANCELLED', `${request.what}: cancelled by the caller`, { details: { outcome } })
 
 const tooLarge = (request: HttpRequest, limit: number): DbClusterError =>
   new DbClusterError('RESULT_TOO_LARGE', `${request.what}: the answer exceeds ${limit} bytes`, {

@@ -1,8 +1,8 @@
 import { type Consistency, DbClusterError } from '@dbcluster/protocol'
 import type { RqliteCapabilities } from '../binary/capabilities.js'
 import { isNothingToSnapshot } from '../internals/error-texts.js'
-import type { RaftView, RqliteNode } from '../internals/raft-view.js'
-import { nodesOf, raftViewOf, statementsBegunOf } from '../internals/raft-view.js'
+import type { RaftView } from '../internals/raft-view.js'
+import { raftViewOf, statementsBegunOf } from '../internals/raft-view.js'
 import { TAKE_WRITE_LOCK } from '../internals/write-lock.js'
 import { basicAuthorization, type ReplicaCredential } from '../security/replica-credential.js'
 import { decodeReply } from './decode-results.js'
@@ -66,8 +66,6 @@ export interface RqliteClient {
   status(options?: CallOptions): Promise<RaftView>
   /** How many statements of writes this process has begun to apply. Unlike `status`, it answers while a write runs. */
   statementsBegun?(options?: CallOptions): Promise<number>
-  /** Members with their reachability, which is tried: takes up to its time limit when one is gone. */
-  nodes(options?: CallOptions): Promise<readonly RqliteNode[]>
   /** Whether the store is open and a leader known; the log may not be applied yet. */
   knowsLeader(options?: CallOptions): Promise<boolean>
   /** Whether `/readyz` is content: store open, a leader known, and all that was committed when it was asked applied. */
@@ -81,8 +79,6 @@ export interface RqliteClient {
   snapshot(options?: SnapshotOptions): Promise<void>
   /** Removes a member through the leader. An unknown id counts as removed. */
   remove(raftId: string, options?: CallOptions): Promise<void>
-  /** The database as an SQLite file, or as SQL text (ask the leader for that), in pieces. */
-  backup(format: 'sqlite' | 'sql', options?: CallOptions): AsyncGenerator<Uint8Array, void, void>
   close(): Promise<void>
 }
 
@@ -117,9 +113,6 @@ export const createRqliteClient = (init: RqliteClientInit): RqliteClient => {
 
   const isContent = async (path: string, options?: CallOptions): Promise<boolean> =>
     (await channel.send({ what: 'readiness', writes: false, method: 'GET', path }, options)).status === 200
-
-  const askJson = async (path: string, options?: CallOptions): Promise<unknown> =>
-    JSON.parse(await ask({ what: `GET ${path}`, writes: false, method: 'GET', path }, options))
 
   const query: RqliteClient['query'] = async (statements, options = {}) => {
     if (statements.length === 0) return { results: [], consistency: options.level ?? 'weak' }
@@ -170,7 +163,11 @@ export const createRqliteClient = (init: RqliteClientInit): RqliteClient => {
       const failed = results.at(-1)?.error !== undefined
       return isTransaction && failed ? results : complete(results, statements.length)
     },
-    status: async (options) => raftViewOf(await askJson('/status?key=store', options), init.raftId),
+    async status(options) {
+      const path = '/status?key=store'
+      const text = await ask({ what: `GET ${path}`, writes: false, method: 'GET', path }, options)
+      return raftViewOf(JSON.parse(text), init.raftId)
+    },
     async statementsBegun(options) {
       // Requests that wait for a write may hold all shared connections.
       const own = createHttpChannel(channelInit)
@@ -179,7 +176,6 @@ export const createRqliteClient = (init: RqliteClientInit): RqliteClient => {
       if (status !== 200) throw requestError(request, status, text)
       return statementsBegunOf(JSON.parse(text))
     },
-    nodes: async (options) => nodesOf(await askJson('/nodes?ver=2&nonvoters&timeout=2s', options)),
     knowsLeader: (options) => isContent('/readyz?timeout=2s', options),
     ready: (options) => isContent('/readyz?sync&timeout=2s', options),
     async readThroughRaft(options) {
@@ -212,10 +208,6 @@ export const createRqliteClient = (init: RqliteClientInit): RqliteClient => {
         },
         options,
       )
-    },
-    backup(format, options) {
-      const path = format === 'sql' ? '/db/backup?fmt=sql&redirect' : '/db/backup?redirect'
-      return channel.stream({ what: `backup as ${format}`, writes: false, method: 'GET', path }, options)
     },
     close: () => channel.close(),
   }

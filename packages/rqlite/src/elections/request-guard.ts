@@ -60,13 +60,11 @@ export class RequestGuard {
     return {
       query: (statements, options) => this.run(() => client.query(statements, options)),
       execute: (statements, options) => this.run(() => client.execute(statements, options), true),
-      nodes: (options) => this.run(() => client.nodes(options)),
       knowsLeader: (options) => this.run(() => client.knowsLeader(options)),
       ready: (options) => this.run(() => client.ready(options)),
       readThroughRaft: (options) => this.run(() => client.readThroughRaft(options)),
       snapshot: (options) => this.run(() => client.snapshot(options)),
       remove: (raftId, options) => this.run(() => client.remove(raftId, options)).finally(onDoubt),
-      backup: (format, options) => this.#stream(client.backup(format, options)),
       status: (options) => this.#held?.then(() => status(options)) ?? status(options),
       close: () => client.close(),
     }
@@ -92,15 +90,6 @@ export class RequestGuard {
   /** rqlited has shown that it works. */
   onProgress(): void {
     this.stalledSinceMs = this.isIdle ? undefined : this.#components.nowMs()
-  }
-
-  async *#stream(pieces: AsyncGenerator<Uint8Array, void, void>): AsyncGenerator<Uint8Array, void, void> {
-    this.#begin()
-    try {
-      yield* pieces
-    } finally {
-      this.#end(true)
-    }
   }
 
   #begin(): void {

@@ -36,18 +36,7 @@ export interface RaftView {
   readonly lastContactMs?: number | undefined
   /** The size of the SQLite database, with the pages that are still in its write-ahead log. */
   readonly dataBytes?: number
-  readonly servers: readonly RaftServer[]
-  /** The voters among `servers`. */
   readonly voters: readonly RaftServer[]
-}
-
-/** One member as the leader's node sees it. */
-export interface RqliteNode {
-  readonly id: string
-  readonly address: string
-  readonly voter: boolean
-  readonly leader: boolean
-  readonly reachable: boolean
 }
 
 type Json = Readonly<Record<string, unknown>>
@@ -91,7 +80,6 @@ export const raftViewOf = (store: unknown, expected?: string): RaftView => {
     heartbeatMs: durationMs(heartbeat_timeout),
     lastContactMs: durationMs(state.last_contact),
     dataBytes: index(object(sqlite3).db_size),
-    servers,
     voters: servers.filter((server) => server.voter),
   }
 }
@@ -110,17 +98,6 @@ const serverOf = (node: unknown): readonly RaftServer[] => {
   // rqlite 8 and 9 write `Voter`, and 10 writes `voter`.
   const voter = text(suffrage)?.toLowerCase() === 'voter'
   return typeof id === 'string' && typeof addr === 'string' ? [{ id, address: addr, voter }] : []
-}
-
-/** Reads `/nodes?ver=2`, which tries to reach each member. */
-export const nodesOf = (reply: unknown): readonly RqliteNode[] => {
-  const { nodes } = object(reply)
-  return (Array.isArray(nodes) ? nodes : []).flatMap((node) => {
-    const { id, addr, voter, leader, reachable } = object(node)
-    return typeof id === 'string' && typeof addr === 'string'
-      ? [{ id, address: addr, voter: voter === true, leader: leader === true, reachable: reachable === true }]
-      : []
-  })
 }
 
 /** Reads `/debug/vars`. rqlited counts the statements of an entry before it runs them, those of `/db/execute` and `/db/request` apart. */

@@ -153,7 +153,7 @@ describe('a newcomer', () => {
     await four.bring({ kind: 'warm' })
     expect(await one.host.dial(four.assignment.host, four.assignment.raftPort, NAME)).toBe(true)
     expect(await one.host.dial(three.assignment.host, three.assignment.raftPort, NAME)).toBe(false)
-    expect((await four.host.view(NAME))?.servers).toEqual([])
+    expect((await four.host.view(NAME))?.voters).toEqual([])
 
     const leader = await leaderOf([one, two])
     await leader.host.removeVoter(NAME, three.assignment.raftId)

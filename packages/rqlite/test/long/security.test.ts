@@ -121,7 +121,8 @@ describe('the Raft port of a replica', () => {
     thief.start()
     await thief.ready(AbortSignal.timeout(120_000))
     await eventually('members tried', async () => {
-      const nodes = await replicas[0].process.client.nodes()
+      const url = `http://127.0.0.1:${replicas[0].spec.httpPort}/nodes?ver=2&timeout=2s`
+      const { nodes } = await (await fetch(url, { headers: { authorization: basicAuthorization(credential) } })).json()
       return nodes.some(({ id, reachable }) => id === 'three' && !reachable)
     })
     const { term, voters, isLeader } = await thief.client.status()
