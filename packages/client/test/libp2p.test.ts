@@ -217,34 +217,6 @@ describe('libp2p among several nodes', () => {
   })
 })
 
-test('a new operation goes only to a node that knows it', async () => {
-  const key = generateNetworkKey()
-  const asked: string[] = []
-  const start = async (name: string, release: object): Promise<Network> => {
-    const backend = new Backend()
-    const network = await node(key, backend)
-    backend.serve = async ({ operation: { op } }) => {
-      asked.push(`${name} ${op}`)
-      return { result: { phase: 'done', nodes: [{ peer_id: network.peerId, name, ...release }] }, meta: backend.meta }
-    }
-    return network
-  }
-  const [old, upgraded] = await Promise.all([
-    start('old', { version: '0.6.0', level: 6 }),
-    start('upgraded', { version: '0.7.0', level: 7 }),
-  ])
-  const promote = async (client: Client) => (await client.database('a', { open: false })).promote('b', { force: true })
-  await expect(promote(clientOf(key, [old]))).rejects.toMatchObject({
-    code: 'UPGRADE_REQUIRED',
-    message: expect.stringContaining('old runs 0.6.0'),
-  })
-
-  const both = clientOf(key, [old, upgraded])
-  for (let calls = 0; !asked.includes('upgraded networkStatus') || calls < 4; calls++) await both.network.status()
-  for (let calls = 0; calls < 4; calls++) await promote(both)
-  expect(asked.filter((one) => one.endsWith('promote'))).toEqual(Array(4).fill('upgraded promote'))
-})
-
 test('sends the body of a read only to a node that has said that it takes one, and only in the first attempt', async () => {
   const key = generateNetworkKey()
   const backend = new Backend()

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { levelFor, type Operation } from '../src/client.js'
+import { levelFor, type Operation } from '../src/index.js'
 
 const statement = { sql: 'SELECT 1' }
 

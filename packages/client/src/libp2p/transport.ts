@@ -13,7 +13,6 @@ import { checkTexts } from './check-texts.js'
 import { exchange, type Nodes } from './exchange.js'
 import { hedgedRead, mayHedge } from './hedged-read.js'
 import { Locator } from './locator.js'
-import { NodeLevels } from './node-levels.js'
 import { Placements } from './placements.js'
 import { Router } from './router.js'
 
@@ -36,7 +35,6 @@ export class NodeTransport implements Transport {
   readonly #placements = new Placements()
   readonly #router: Router
   readonly #locator: Locator
-  readonly #levels: NodeLevels
   readonly #closing = new Cancellation()
   /** Addresses of nodes that do not seem to have our network key; none once a node is connected. */
   readonly #mismatches = new Set<string>()
@@ -53,7 +51,6 @@ export class NodeTransport implements Transport {
     this.#config = config
     this.#router = new Router(this.#placements, () => network.connectedPeers(), this.#isSilent)
     this.#locator = new Locator(nodes, this.#placements, this.#closing)
-    this.#levels = new NodeLevels(nodes)
     network.onKeyMismatch((address) => this.#mismatches.add(address))
     network.onPeerDisconnected((peerId) => nodes.takingRaw.delete(peerId))
     network.onPeerConnected(() => {
@@ -123,8 +120,6 @@ export class NodeTransport implements Transport {
       const { credential, requestId } = options
       // A node would not know of an earlier attempt, and some bodies report the attempts.
       const sending = { credential, requestId, deadline, onSilent, raw: sent === 1 ? options.raw : undefined }
-      const checking = this.#levels.check(peerId, operation, sending)
-      if (checking !== undefined) await checking
       return await exchange<O>(this.#nodes, peerId, attempts.next(operation), sending)
     }
     const choose = (asked: ReadonlySet<string>): string | undefined => this.#router.choose(operation, key, asked)
@@ -145,15 +140,13 @@ export class NodeTransport implements Transport {
         // A node that did not answer in time may stand still: the next call asks another one.
         if (key !== undefined && isDbClusterError(error) && error.status >= 500) this.#placements.drop(key)
         if (!isDbClusterError(error)) throw error
-        // Another node may be upgraded already.
-        const isTooOld = error.code === 'UPGRADE_REQUIRED' && error.details?.needed !== undefined
-        if (!isTooOld && !attempts.failed(error)) throw error
+        if (!attempts.failed(error)) throw error
         if (attempt >= ATTEMPTS_MAX && !attempts.isPatient) throw error
         // If there is a node that has not failed yet, we ask it at once. If all have failed, we wait first.
         failed.add(peerId)
         const untried = this.network.connectedPeers().filter((peer) => !failed.has(peer))
         const fresh = !untried.every(this.#isSilent)
-        const isFinal = isTooOld || !(attempts.isPatient || isWorthWaiting(error.code))
+        const isFinal = !(attempts.isPatient || isWorthWaiting(error.code))
         if (isFinal && untried.length === 0) throw error
         // A silent node may only have stalled, so it gets the request before the call fails.
         lastResort = !fresh && (isFinal || attempt === ATTEMPTS_MAX - 1) ? untried[0] : undefined
