@@ -44,3 +44,4 @@ export {
 export { addFrames, readWalIndex, type WalIndex } from './sqlite/wal/shared-index.js'
 export { type SuggestOptions, suggest } from './suggest.js'
 export { replaceDurably, syncLocalPath, syncPath } from './sync-files.js'
+export { unlessMissing } from './unless-missing.js'

@@ -1,5 +1,5 @@
 import { open } from 'node:fs/promises'
-import { DATABASE_HEADER, readFrame, readWal } from '@dbcluster/base'
+import { DATABASE_HEADER, readFrame, readWal, unlessMissing } from '@dbcluster/base'
 
 /** A log with more frames is not searched to its end. It counts as one with a table. */
 const FRAMES_MAX = 10_000
@@ -17,9 +17,7 @@ export const schemaVersionOf = async (file: string): Promise<number> => {
 /** Whether a database that nobody writes has ever had a table, in its file or in the write-ahead log beside it. */
 export const hasHadTable = async (file: string): Promise<boolean> => {
   if ((await schemaVersionOf(file)) > 0) return true
-  const log = await open(`${file}-wal`).catch((error: NodeJS.ErrnoException) => {
-    if (error.code !== 'ENOENT') throw error
-  })
+  const log = await unlessMissing(open(`${file}-wal`))
   if (log === undefined) return false
   try {
     const wal = readWal(log.fd)

@@ -2,6 +2,7 @@ import { readdir, readFile } from 'node:fs/promises'
 import { extname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
+import { unlessMissing } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
 import type { HttpRequest, HttpResponse } from '../request/request.js'
 import type { PublicRoute } from '../request/route.js'
@@ -69,10 +70,7 @@ export const createDashboard = (directory: string, fallback: HttpResponse): read
 
 /** Reads all files into memory, so that no path from a request reaches the file system. */
 const readFiles = async (directory: string): Promise<ReadonlyMap<string, File>> => {
-  const names = await readdir(directory).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT') return []
-    throw error
-  })
+  const names = (await unlessMissing(readdir(directory))) ?? []
   const files = new Map<string, File>()
   for (const name of names.filter((file) => extname(file) in TYPES)) {
     const plain = await readFile(join(directory, name))

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, type Stats, statSync } from 'node:fs'
 import { chmod, copyFile, link, mkdir, open, rename, truncate, unlink, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { replaceDurably, syncLocalPath } from '@dbcluster/base'
+import { replaceDurably, syncLocalPath, unlessMissing } from '@dbcluster/base'
 import { absent } from './absent.js'
 import { rqliteFiles } from './data-directory.js'
 
@@ -94,14 +94,8 @@ export const replaceFile = async (path: string, text: string): Promise<void> => 
 
 /** Removes a file without a sync. @returns false if it was missing */
 export const removeIfPresent = async (path: string): Promise<boolean> => {
-  try {
-    if (statSync(path, { throwIfNoEntry: false }) === undefined) return false
-    await unlink(path)
-    return true
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false
-    throw error
-  }
+  if (statSync(path, { throwIfNoEntry: false }) === undefined) return false
+  return (await unlessMissing(unlink(path).then(() => true))) ?? false
 }
 
 /** Removes a file and syncs its directory, so that the file does not reappear after a crash. Ignores a missing file. */

@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path'
-import { syncLocalPath } from '@dbcluster/base'
+import { syncLocalPath, unlessMissing } from '@dbcluster/base'
 import { rqliteFiles } from './data-directory.js'
 import { namesIn, replicaFiles, statOf } from './replica-files.js'
 
@@ -11,10 +11,7 @@ export const syncSnapshots = async (directory: string): Promise<void> => {
 }
 
 /** rqlited removes the files of a snapshot when it installs the next one. */
-const syncUnlessGone = (path: string): Promise<void> =>
-  syncLocalPath(path).catch((error: NodeJS.ErrnoException) => {
-    if (error.code !== 'ENOENT') throw error
-  })
+const syncUnlessGone = (path: string): Promise<void> => unlessMissing(syncLocalPath(path))
 
 const filesIn = (path: string): readonly string[] =>
   statOf(path)?.isFile() ? [path] : namesIn(path).flatMap((name) => filesIn(join(path, name)))

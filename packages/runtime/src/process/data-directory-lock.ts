@@ -3,6 +3,7 @@ import { link, readFile, rename, rm } from 'node:fs/promises'
 import { userInfo } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
+import { unlessMissing } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
 import { createFileExclusive } from '../files/atomic-file.js'
 import { currentProcess, isRunning, type ProcessIdentity } from './process-identity.js'
@@ -80,14 +81,7 @@ const removeStale = async (file: string, judged: string): Promise<void> => {
   await rm(aside, { force: true })
 }
 
-const readText = async (file: string): Promise<string | undefined> => {
-  try {
-    return await readFile(file, 'utf8')
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
-    throw error
-  }
-}
+const readText = (file: string): Promise<string | undefined> => unlessMissing(readFile(file, 'utf8'))
 
 const parseOwner = (text: string): ProcessIdentity | undefined => {
   try {

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { mkdir, readdir, rename, rm } from 'node:fs/promises'
 import { basename, join } from 'node:path'
+import { unlessMissing } from '@dbcluster/base'
 import type { Logger } from '@dbcluster/protocol'
 import { type LastState, leaveLastState, type Replaced, wasReplaced } from './last-state.js'
 
@@ -29,13 +30,7 @@ export const setAside = async (
   await mkdir(quarantine, { recursive: true, mode: 0o700 })
   const stamp = new Date((await dateMs?.()) ?? Date.now()).toISOString().replaceAll(/[:.]/g, '-')
   const kept = join(quarantine, `${name}.${stamp}.${randomBytes(3).toString('hex')}`)
-  try {
-    await rename(join(dataDir, name), kept)
-    return kept
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
-    throw error
-  }
+  return unlessMissing(rename(join(dataDir, name), kept).then(() => kept))
 }
 
 /** The name of a quarantined directory: the database, the time of its removal, and a random suffix. */
