@@ -1,4 +1,4 @@
-export type { CallerRequest, CallerResult, EnsuredDatabase, OperatorRequest } from './core/caller-requests.js'
+export type { CallerRequest, CallerResult, EnsuredDatabase } from './core/caller-requests.js'
 export { type CoordinatorConfig, type CoordinatorInit, resolveConfig } from './core/config.js'
 export { CoordinatorCore } from './core/core.js'
 export { peerOfRaftId } from './core/database/placement/repair-facts.js'

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import type { OperatorRequest } from '../src/core/caller-requests.js'
+import type { CallerRequest } from '../src/core/caller-requests.js'
 import { isA, isJoin, type LocalCluster } from './support/local-cluster.js'
 import {
   NAME,
@@ -193,7 +193,7 @@ describe('operators', () => {
     cluster.node(peerId).dispatch(asked('op-1', request))
     cluster.run()
   }
-  const asked = (askId: string, request: OperatorRequest) => ({ type: 'asked', askId, request }) as const
+  const asked = (askId: string, request: CallerRequest) => ({ type: 'asked', askId, request }) as const
   const answerOf = (cluster: LocalCluster, peerId: string) => cluster.node(peerId).all('answer').at(-1)?.result
 
   test('empty a node: the newcomer joins before the replica there goes', () => {

@@ -1,6 +1,7 @@
 import { setMaxListeners } from 'node:events'
 import { mkdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
 import {
   DbClusterError,
   fromErrorBody,
@@ -102,12 +103,7 @@ export class Job {
    */
   async status(waitMs: number): Promise<TransferStatus> {
     this.#touchedAtMs = performance.now()
-    let timer: NodeJS.Timeout | undefined
-    const timeIsUp = new Promise((resolve) => {
-      timer = setTimeout(resolve, waitMs)
-    })
-    await Promise.race([this.ended, timeIsUp])
-    clearTimeout(timer)
+    await Promise.race([this.ended, pause(waitMs, undefined, { ref: false })])
     this.#throwFailure()
     this.isKnown = true
     return this.info.status

@@ -17,7 +17,6 @@ export {
   writeSingleRead,
   writeSingleValues,
 } from './single-statement.js'
-export { SocketSession, type SocketSessionComponents } from './socket-session.js'
-export { SqlStream, type StreamComponents } from './stream.js'
-export { writeMessage } from './values.js'
+export { SocketSession } from './socket-session.js'
+export { SqlStream } from './stream.js'
 export { V1_SCHEMAS } from './wire.js'

@@ -64,7 +64,6 @@ const fakeReplica = (fake: FakeReplica): HostedReplica & { readonly calls: strin
     raftId: 'raft-here',
     isLeader: fake.leaderId === 'raft-here',
     leaderId: fake.leaderId,
-    leaderAddress: undefined,
     term: 2,
     lastLogIndex: 1,
     lastLogTerm: 1,

@@ -1,6 +1,7 @@
 import { isWhole, type SqlValue } from '@dbcluster/protocol'
+import { quoteIdentifier } from '@dbcluster/sql'
 import type { DatabaseSyncInstance, StatementSyncInstance } from '@photostructure/sqlite'
-import { DATABASE_COLUMN, quoted, tableColumns } from './table-columns.js'
+import { DATABASE_COLUMN, tableColumns } from './table-columns.js'
 
 /** The rows of one database. */
 export interface TypedRows {
@@ -23,14 +24,14 @@ export class RowsTable {
     this.columns = columns
     this.#file = file
     this.#name = name
-    this.#names = tableColumns(columns).map(quoted)
+    this.#names = tableColumns(columns).map(quoteIdentifier)
   }
 
   /** Whether the file has the table with all its columns. A user may have dropped or renamed some. */
   isIntact(): boolean {
     const found = this.#file.prepare('SELECT name FROM pragma_table_info(?)').all(this.#name)
-    const names = new Set(found.map(({ name }) => quoted(String(name))))
-    return [quoted(DATABASE_COLUMN), ...this.#names].every((name) => names.has(name))
+    const names = new Set(found.map(({ name }) => quoteIdentifier(String(name))))
+    return [quoteIdentifier(DATABASE_COLUMN), ...this.#names].every((name) => names.has(name))
   }
 
   /**
@@ -38,23 +39,27 @@ export class RowsTable {
    * @returns the names of those that do not fit
    */
   create(): readonly string[] {
-    const table = quoted(this.#name)
+    const table = quoteIdentifier(this.#name)
     const added = this.#file
       .prepare(
         "SELECT name, sql FROM sqlite_schema WHERE type IN ('index', 'trigger') AND tbl_name = ? COLLATE NOCASE AND sql NOT NULL",
       )
       .all(this.#name)
     // The columns have no type, because a type would make SQLite convert values: '007' would become 7.
-    const columns = [`${quoted(DATABASE_COLUMN)} TEXT NOT NULL`, ...this.#names]
+    const columns = [`${quoteIdentifier(DATABASE_COLUMN)} TEXT NOT NULL`, ...this.#names]
     this.#file.exec(`DROP TABLE IF EXISTS ${table}; CREATE TABLE ${table} (${columns.join(', ')})`)
     const lost = added.filter(({ sql }) => !this.#succeeds(String(sql)))
-    this.#file.exec(`CREATE INDEX IF NOT EXISTS dbcluster_by_database ON ${table} (${quoted(DATABASE_COLUMN)})`)
+    this.#file.exec(
+      `CREATE INDEX IF NOT EXISTS dbcluster_by_database ON ${table} (${quoteIdentifier(DATABASE_COLUMN)})`,
+    )
     return lost.map(({ name }) => String(name))
   }
 
   /** Removes the rows of a database. */
   remove(database: string): void {
-    this.#delete ??= this.#file.prepare(`DELETE FROM ${quoted(this.#name)} WHERE ${quoted(DATABASE_COLUMN)} = ?`)
+    this.#delete ??= this.#file.prepare(
+      `DELETE FROM ${quoteIdentifier(this.#name)} WHERE ${quoteIdentifier(DATABASE_COLUMN)} = ?`,
+    )
     this.#delete.run(database)
   }
 
@@ -74,8 +79,8 @@ export class RowsTable {
   }
 
   #prepareInsert(parameters: readonly string[]): StatementSyncInstance {
-    const names = [quoted(DATABASE_COLUMN), ...this.#names]
-    return this.#file.prepare(`INSERT INTO ${quoted(this.#name)} (${names}) VALUES (${['?', ...parameters]})`)
+    const names = [quoteIdentifier(DATABASE_COLUMN), ...this.#names]
+    return this.#file.prepare(`INSERT INTO ${quoteIdentifier(this.#name)} (${names}) VALUES (${['?', ...parameters]})`)
   }
 
   #succeeds(sql: string): boolean {

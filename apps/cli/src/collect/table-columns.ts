@@ -4,9 +4,6 @@ export const DATABASE_COLUMN = 'database'
 /** SQLite's limit of 2,000 columns, less {@link DATABASE_COLUMN}. */
 export const COLUMNS_MAX = 1_999
 
-/** Quotes a name for SQL. */
-export const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`
-
 /**
  * Returns the names that the columns of a result get in the table. A name that is taken gets a number, as in SQLite's
  * `CREATE TABLE AS`: `id`, `id:1`. Refusing such a result would let one database with a column `database` stop a `SELECT *`.

@@ -189,11 +189,6 @@ export type CallerRequest<K extends Kind = Kind> = {
   readonly [P in K]: { readonly kind: P } & Parameters<CallerRequests[P]>[0]
 }[K]
 
-/** What an operator may ask of a node. */
-export type OperatorRequest = CallerRequest<
-  'drain' | 'forget' | 'recoverNetwork' | 'setReplication' | 'move' | 'recover'
->
-
 /** How a request ended. */
 export type CallerResult<K extends Kind = Kind> =
   | ({ readonly ok: true } & ReturnType<CallerRequests[K]>)

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
+import { setTimeout as pause, setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { monotonicMs } from '@dbcluster/base'
 import type { EntryOutcome, HistoryRecord, LogEntry } from '@dbcluster/protocol'
 import { type DecodedCommand, decodeCommand, type RqliteResult, type RqliteStatement } from '@dbcluster/rqlite'
@@ -95,11 +95,7 @@ export class Notebook {
 
   async #waitFor(responses: readonly Promise<unknown>[]): Promise<void> {
     if (responses.length === 0) return
-    let timer: NodeJS.Timeout | undefined
-    const limit = new Promise((resolve) => {
-      timer = setTimeout(resolve, this.#waitMaxMs)
-    })
-    await Promise.race([Promise.all(responses), limit]).finally(() => clearTimeout(timer))
+    await Promise.race([Promise.all(responses), pause(this.#waitMaxMs, undefined, { ref: false })])
   }
 }
 

@@ -25,7 +25,7 @@ export const status: Check = {
     const view = await one.client.status()
     const { id, address } = one.peer
     expectValue('its own id', view.raftId, id)
-    expectValue('the leader', [view.isLeader, view.leaderId, view.leaderAddress], [true, id, address])
+    expectValue('the leader', [view.isLeader, view.leaderId], [true, id])
     expectValue('the voters', view.voters, [{ id, address, voter: true }])
     expectValue('a term above 0, also of the last entry', view.term > 0 && view.lastLogTerm === view.term, true)
     for (const field of ['lastLogIndex', 'commitIndex', 'appliedIndex', 'fsmIndex'] as const)

@@ -218,7 +218,7 @@ export class WatchedReplica implements Leadership {
   /** With long timeouts, rqlited goes on naming a leader that is gone. */
   #withoutLostLeader(view: RaftView): RaftView {
     const isGone = this.report.role === 'seeker' && !view.isLeader && !hearsLeader({ view, times: this.#node.times })
-    return isGone ? { ...view, leaderId: undefined, leaderAddress: undefined } : view
+    return isGone ? { ...view, leaderId: undefined } : view
   }
 
   #see(view: RaftView, polledAtMs: number): void {

@@ -14,7 +14,6 @@ export interface RaftView {
   readonly isLeader: boolean
   /** Undefined while no leader is known. */
   readonly leaderId: string | undefined
-  readonly leaderAddress: string | undefined
   readonly term: number
   readonly lastLogIndex: number
   readonly lastLogTerm: number
@@ -69,7 +68,6 @@ export const raftViewOf = (store: unknown, expected?: string): RaftView => {
     isLeader: state.state === 'Leader',
     isCandidate: state.state === 'Candidate',
     leaderId: text(object(leader).node_id),
-    leaderAddress: text(object(leader).addr),
     term: index(state.term),
     lastLogIndex: index(state.last_log_index),
     lastLogTerm: index(state.last_log_term),

@@ -123,7 +123,7 @@ describe('the Raft port of a replica', () => {
     await eventually('members tried', async () => {
       const url = `http://127.0.0.1:${replicas[0].spec.httpPort}/nodes?ver=2&timeout=2s`
       const { nodes } = await (await fetch(url, { headers: { authorization: basicAuthorization(credential) } })).json()
-      return nodes.some(({ id, reachable }) => id === 'three' && !reachable)
+      return nodes.some(({ id, reachable }: { id: string; reachable: boolean }) => id === 'three' && !reachable)
     })
     const { term, voters, isLeader } = await thief.client.status()
     expect({ voters: voters.map(({ id }) => id), isLeader }).toEqual({ voters: ['thief'], isLeader: true })

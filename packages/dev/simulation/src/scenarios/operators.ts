@@ -1,4 +1,4 @@
-import type { OperatorRequest } from '@dbcluster/coordinator'
+import type { CallerRequest } from '@dbcluster/coordinator'
 import type { Scenario, Stage } from '../scenario.js'
 import type { SimNode } from '../sim-node.js'
 import { createAll } from './create-all.js'
@@ -9,7 +9,7 @@ const quick = { healthCheckIntervalMs: 1_000, repairLookMs: 1_000, hibernationTi
 const names = ['app_one', 'app_two'] as const
 
 /** An operator sits down at one node; nobody waits for the answer, what must come of it is checked in the end. */
-export const askOperator = ({ world }: Stage, node: SimNode, request: OperatorRequest): boolean => {
+export const askOperator = ({ world }: Stage, node: SimNode, request: CallerRequest): boolean => {
   if (!node.working || !world.plan.admits('request')) return false
   world.monitor.trace(() => `${node.peerId} operator ${JSON.stringify(request)}`)
   node.dispatch({ type: 'asked', askId: `operator-${world.nowMs}-${node.peerId}`, request })
