@@ -77,7 +77,7 @@ const layerRules = ([name, { imports, types = [] }]) => {
 }
 
 const PORTABLE_BASE =
-  '^packages/base/src/(portable|backoff|decode-text|keyed-limit|lru-map|network-clock|suggest|suspend-watch|uuid|vector)[.]ts$'
+  '^packages/base/src/(portable|backoff|decode-text|keyed-limit|lru-map|memoized|network-clock|suggest|suspend-watch|uuid|vector)[.]ts$'
 
 /** Packages that run in browsers or in the simulation: nothing of Node.js in them. */
 const noNode = (name, from) =>

@@ -158,6 +158,9 @@ const describeMetrics = (sources) =>
   sources
     .flatMap(({ nodes }) => nodes.filter((node) => ts.isStringLiteral(node) && /^dbcluster_\w+$/.test(node.text)))
     .map(({ text, parent }) => {
-      const labels = propertyOf(parent.parent, 'labelNames')?.elements ?? []
+      // The options of prom-client have the labels, or else the third argument of the monitor's instruments.
+      const third = parent.arguments?.[2]
+      const labels =
+        (propertyOf(parent.parent, 'labelNames') ?? third)?.elements ?? [propertyOf(third, 'label') ?? []].flat()
       return [text, object(labels.map((label) => field(label.text, true, 'string')))]
     })

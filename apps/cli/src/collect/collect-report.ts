@@ -4,10 +4,29 @@ import { PassReport } from '../selection/pass-report.js'
 import { listed } from '../terminal/listed.js'
 import type { Screen } from '../terminal/screen.js'
 import { formatCount, formatInteger } from '../terminal/units.js'
-import type { CollectOutcome, Pass } from './collect.js'
-import type { NewColumns } from './collected-file.js'
+import type { Failure, NewColumns } from './collected-file.js'
 
 const COLUMNS_HINT = 'name the columns in the query, in place of *, or migrate the other databases too'
+
+/** What one pass over all databases did. */
+export interface Pass {
+  readonly total: number
+  /** How many databases gave a result. */
+  readonly read: number
+  /** How many databases were deleted, or have left the selection. */
+  readonly removed: number
+  readonly failures: readonly Failure[]
+}
+
+/** The state in which a run has left the file. */
+export interface CollectOutcome {
+  /** Whether the file has the rows of all selected databases, as of the last pass. */
+  readonly isComplete: boolean
+  /** Whether the run ended before its pass, or while the nodes were unavailable. */
+  readonly isInterrupted: boolean
+  /** False if bytes of a deleted database may be left in the file. */
+  readonly isWiped: boolean
+}
 
 /** Prints what `db collect` does: a line for each pass that changed something, and all else on standard error. */
 export class CollectReport {

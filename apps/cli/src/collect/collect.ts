@@ -1,7 +1,7 @@
 import type { Client } from '@dbcluster/client'
 import { isDbClusterError, type ListFilters } from '@dbcluster/protocol'
 import { describeSelection } from '../selection/selector.js'
-import type { CollectReport } from './collect-report.js'
+import type { CollectOutcome, CollectReport, Pass } from './collect-report.js'
 import type { Failure } from './collected-file.js'
 import { type Destination, openDestination } from './destination.js'
 
@@ -18,26 +18,6 @@ export interface CollectInit {
   readonly timeoutMs: number
   /** Ends the run after the present page. `collect` then returns. */
   readonly signal: AbortSignal
-}
-
-/** What one pass over all databases did. */
-export interface Pass {
-  readonly total: number
-  /** How many databases gave a result. */
-  readonly read: number
-  /** How many databases were deleted, or have left the selection. */
-  readonly removed: number
-  readonly failures: readonly Failure[]
-}
-
-/** The state in which a run has left the file. */
-export interface CollectOutcome {
-  /** Whether the file has the rows of all selected databases, as of the last pass. */
-  readonly isComplete: boolean
-  /** Whether the run ended before its pass, or while the nodes were unavailable. */
-  readonly isInterrupted: boolean
-  /** False if bytes of a deleted database may be left in the file. */
-  readonly isWiped: boolean
 }
 
 /** How long the end of a run waits for readers that keep the file from being wiped. */
