@@ -1,8 +1,7 @@
 import type { Client } from '@dbcluster/client'
 import { isDbClusterError, type ListFilters } from '@dbcluster/protocol'
 import { describeSelection } from '../selection/selector.js'
-import type { CollectOutcome, CollectReport, Pass } from './collect-report.js'
-import type { Failure } from './collected-file.js'
+import type { CollectOutcome, CollectReport } from './collect-report.js'
 import { type Destination, openDestination } from './destination.js'
 
 /** What to collect, and where. */
