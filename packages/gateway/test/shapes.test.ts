@@ -18,8 +18,19 @@ const STATUS = {
   replicas_missing: 0,
   awake_because: null,
   rqlite_version: '8.26.7',
+  settings: {
+    hibernation_timeout: null,
+    max_size: null,
+    read_only: false,
+    protected: false,
+    integer_arguments: false,
+    expires_at: null,
+    labels: {},
+  },
+  size_limit_bytes: null,
 }
 const NODES = {
+  level: 7,
   nodes: [
     {
       peer_id: '12D3',
