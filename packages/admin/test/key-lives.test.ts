@@ -39,7 +39,13 @@ const nodeOf = (peerId = 'a', networkId = 'one') => {
       return { key: key(id) }
     },
   }
-  const node = { coordinator, network: { peerId }, authenticator, nowMs } as unknown as AdminComponents
+  const node = {
+    coordinator,
+    network: { peerId },
+    authenticator,
+    nowMs,
+    time: { reachedMs: nowMs },
+  } as unknown as AdminComponents
   const manage = async (operation: KeyOperation) =>
     (await manageKeys(node, ADMIN, operation)) as { key: KeyInfo; keys: KeyInfo[] }
   const create = async (over: object = {}, made = createApiKey({ app: 'shop', scope: 'write' })) => {
