@@ -63,6 +63,7 @@ export class Scrubber {
   /** The own clock minus `performance.now()`. */
   #offsetMs = 0
   #savedMs = 0
+  #saved: Promise<void> | undefined
   #since: Since | undefined
   #routine: Pass | undefined
   #requests: OwnRequest[] = []
@@ -107,10 +108,10 @@ export class Scrubber {
   async stop(): Promise<void> {
     if (!this.#isRunning) return
     // A dormant node must leave its directory as it was.
-    const saved = this.#since === undefined && this.#requests.length === 0 ? undefined : this.#save()
+    if (this.#since !== undefined || this.#requests.length > 0) this.#detach(this.#save())
     this.#isRunning = false
     for (const timer of this.#timers) clearTimeout(timer)
-    await saved
+    await this.#saved
   }
 
   /** Begins this node's part of a scrub, unless it has that one already. Resolves when a restart would continue it. */
@@ -234,13 +235,14 @@ export class Scrubber {
   async #save(): Promise<void> {
     if (!this.#isRunning) return
     this.#savedMs = this.#nowMs()
-    await this.#file.write({
+    this.#saved = this.#file.write({
       savedMs: this.#savedMs,
       wallMs: this.#components.nowMs(),
       since: this.#since,
       routine: this.#routine?.stored(),
       requests: this.#requests.map((one) => ({ ...one, pass: one.pass.stored() })),
     })
+    await this.#saved
   }
 
   /** The scrubber's own clock never jumps, and goes on across restarts. */
