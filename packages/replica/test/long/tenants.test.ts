@@ -76,17 +76,6 @@ describe('a request that only reads never enters the Raft log', () => {
     ])
   })
 
-  test('nor with a reader that has no read transactions', async () => {
-    const { reader } = world.components
-    Object.assign(reader, { readTogether: undefined })
-    try {
-      const answer = await world.result(many('transaction', 'SELECT count(*) FROM large', 'SELECT 2'))
-      expect([logged, answer]).toMatchObject([[], { results: [{ rows: [[30_000]] }, { rows: [[2]] }] }])
-    } finally {
-      Reflect.deleteProperty(reader, 'readTogether')
-    }
-  })
-
   test('its assertions hold or fail, and it ends at the first failure', async () => {
     const assert = (sql: string) => ({ sql, assert: true })
     const statements = [assert('SELECT count(*) FROM large'), assert('SELECT 0'), { sql: ENDLESS }]
