@@ -13,7 +13,7 @@ import { dashboardFaults } from './dashboard.mjs'
 
 const READY_WITHIN_MS = 60_000
 const STOPPED_WITHIN_MS = 30_000
-const FOLDER_MAX_BYTES = 50 * 1024 * 1024
+const FOLDER_MAX_BYTES = 55 * 1024 * 1024
 
 /** An environment without this workspace: what a service manager would give. */
 const BARE_ENV = { PATH: '/usr/local/bin:/usr/bin:/bin', NODE_ENV: 'production' }

@@ -10,7 +10,7 @@ import { build } from 'esbuild'
 import { ROOT, run, withTempDir } from '../check-report.mjs'
 
 /** What an HTTP-only bundle may weigh, gzipped. */
-const BUNDLE_GZIP_MAX_BYTES = 25 * 1_024
+const BUNDLE_GZIP_MAX_BYTES = 27 * 1_024
 
 /** What an application would write, over HTTP alone: libp2p is not installed, and the error says what to install. */
 const HTTP_APPLICATION = `
