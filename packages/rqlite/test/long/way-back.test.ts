@@ -187,6 +187,7 @@ onDisks('a snapshot from the leader is synced at once', async () => {
 onDisks('a replica refuses to start after a power cut before that sync', async () => {
   await found()
   await cutLog()
+  two.test.seed = { replicas: [one.test.assignment] }
   const start = (): Promise<void> =>
     new Promise(() => two.test.start({ kind: 'join', addresses: [addressOf(one.test)] }))
   const step = await cutDuring(two, { isAt: (at) => at.startsWith('sync rqlite/rsnapshots') }, start)
