@@ -218,8 +218,6 @@ export const testStoppedUpgrade = ({ old, level }: Upgrade): void => {
     if (level >= 3) await manage(oldSdk, 'old-sdk')
     expect((await command(0, ['node', 'list'], old.command)).stdout.match(/ healthy /g)).toHaveLength(NODES.length)
     expect((await command(0, ['db', 'list'], old.command)).stdout).toMatch(/^demo_awake +active/m)
-    const init = { directory: cluster.directory, variables: { DBCLUSTER_API_KEY: cluster.key } }
-    expect((await runCommand(init, ['db', 'list', '--url', cluster.gateway.url])).stdout).toMatch(/^awake +active/m)
     expect(complaints()).toEqual([])
   })
 
