@@ -10,7 +10,7 @@ import { markdownTable } from './report.js'
 import { median } from './throughput/comparison.js'
 
 /** Go and C are compiled beforehand, so these systems only have to open their connections. */
-const COMPILED = { systems: ['bare', 'postgres'], warmUpSeconds: 2 }
+const COMPILED = ['bare', 'postgres']
 
 /** The requests of an ordinary application, beside the limit, bare rqlite and PostgreSQL. */
 export const benchApplication = async (rounds: number, values: ApplicationValues): Promise<string> => {
@@ -38,12 +38,17 @@ export const benchApplication = async (rounds: number, values: ApplicationValues
 
 const HEADER = ['kind', 'system', 'requests/s', 'p99 ms', 'processor µs', 'cost', 'rate to bare']
 
-const measure = async (sides: readonly Side[], config: ApplicationConfig): Promise<readonly string[][]> => {
-  for (const side of sides) {
-    progress(`${side.name} warms up`)
-    const { warmUpSeconds: seconds } = COMPILED.systems.includes(side.name) ? COMPILED : config
-    await load(side, config.kinds, { seconds })
+/** In turns, because nodes that wait through the whole warm-up of another system measure up to a fifth dearer. */
+const warmUp = async (sides: readonly Side[], { kinds, seconds, warmUpSeconds }: ApplicationConfig): Promise<void> => {
+  progress('the systems warm up')
+  for (let left = warmUpSeconds; left > 0; left -= seconds) {
+    const due = sides.filter(({ name }) => left <= seconds || !COMPILED.includes(name))
+    for (const side of due) await load(side, kinds, { seconds: Math.min(left, seconds) })
   }
+}
+
+const measure = async (sides: readonly Side[], config: ApplicationConfig): Promise<readonly string[][]> => {
+  await warmUp(sides, config)
   const idle = await measureIdle(sides)
   const profiled = sides.flatMap(({ system }) => system.profiled ?? [])
   const rows: string[][] = []

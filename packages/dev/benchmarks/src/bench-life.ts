@@ -1,7 +1,7 @@
 import { bareBinary } from '@dbcluster/testkit'
 import { BareCycle } from './life/bare-cycle.js'
 import { lifeReport } from './life/life-report.js'
-import { type Measurement, measureOperation, measureRepair } from './life/measure.js'
+import { type Measurement, measureOperation, measureRepairs } from './life/measure.js'
 import { OPERATIONS } from './life/operations.js'
 import { type LifeValues, lifeConfig, type RowName } from './life/options.js'
 import { progress } from './many/progress.js'
@@ -10,11 +10,11 @@ import { progress } from './many/progress.js'
 export const benchLife = async (rounds: number, values: LifeValues): Promise<string> => {
   const config = lifeConfig(rounds, values)
   const binary = await bareBinary()
-  const results = new Map<RowName, Measurement>()
+  const results = new Map<RowName, readonly Measurement[]>()
   const failures: string[] = []
-  const measure = async (row: RowName): Promise<Measurement> => {
+  const measure = async (row: RowName): Promise<readonly Measurement[]> => {
     await using bare = new BareCycle(binary)
-    return await (row === 'repair' ? measureRepair(bare, config) : measureOperation(OPERATIONS[row], bare, config))
+    return await (row === 'repair' ? measureRepairs(bare, config) : measureOperation(OPERATIONS[row], bare, config))
   }
   for (const row of config.rows) {
     progress(row)

@@ -1,8 +1,7 @@
-import { join } from 'node:path'
 import type { BareCluster } from '@dbcluster/testkit'
 import { profilerOption } from '../mixed/profiling.js'
 import { processesByKind } from '../mixed/watched-fleet.js'
-import { inGroups, startBare, startOurs } from '../throughput/clusters.js'
+import { inGroups, programsOf, startBare, startOurs } from '../throughput/clusters.js'
 import { overLibsql, overRqlite } from './clients.js'
 import { LIMIT_KEY, startLimit } from './limit/start-limit.js'
 import type { ApplicationConfig } from './options.js'
@@ -27,7 +26,7 @@ const namesOf = ({ databases }: ApplicationConfig): readonly string[] =>
   Array.from({ length: databases }, (_, at) => `d${at + 1}`)
 
 const startNodes = async (config: ApplicationConfig, gateway: boolean, checkout?: string): Promise<System> => {
-  const programs = checkout === undefined ? {} : { node: join(checkout, 'apps/node/dist/main.js') }
+  const programs = programsOf(checkout)
   const profile = gateway || checkout !== undefined ? undefined : config.profile
   const launcher = (): readonly string[] => ['sh', '-c', `exec "$0" ${profilerOption(profile)} "$@"`]
   const databasesMax = config.databases + SPARE_PLACES

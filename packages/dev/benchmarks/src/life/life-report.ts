@@ -19,18 +19,26 @@ const ROWS: Readonly<Record<RowName, Row>> = {
   repair: { title: 'repair of a sleeping database', processor: 0.5 },
 }
 
-/** One table of times, and one of the replicas afterwards. Each time and ratio is the median over the rounds. */
-export const lifeReport = (results: ReadonlyMap<RowName, Measurement>): string => {
-  const bare = [...results.values()].flatMap(({ rounds }) => rounds.map((round) => round.bare))
-  const times = [...results].map(([name, { rounds }]) => {
-    const [{ title, processor, answer }, turns] = [ROWS[name], rounds.map(({ ours }) => ours)]
+/**
+ * One table of times, and one of the replicas afterwards. Each time and ratio is the median over the rounds.
+ * @param results for each row, this checkout's and then the other one's
+ */
+export const lifeReport = (results: ReadonlyMap<RowName, readonly Measurement[]>): string => {
+  const bare = [...results.values()].flatMap(([own]) => own?.rounds.map((round) => round.bare) ?? [])
+  const rows = [...results].flatMap(([name, sides]) =>
+    sides.map((side, at) => ({ name, ...ROWS[name], ...(at > 0 && { title: 'the other checkout' }), ...side })),
+  )
+  const times = rows.map(({ name, title, processor, answer, rounds }) => {
+    const turns = rounds.map(({ ours }) => ours)
     const answers = name === 'repair' ? ['', ''] : [cell(turns, answerMs), judged(ratio(rounds, answerMs), answer)]
     return [title, ...processorCells(turns), judged(ratio(rounds, totalMs), processor), ...answers]
   })
-  const replicas = [...results].map(([name, { disk, unrecorded }]) => {
-    const { title, kibibytes } = ROWS[name]
-    return [title, judged(disk.bytes / 1024, kibibytes), disk.files, unrecorded]
-  })
+  const replicas = rows.map(({ title, kibibytes, disk, unrecorded }) => [
+    title,
+    judged(disk.bytes / 1024, kibibytes),
+    disk.files,
+    unrecorded,
+  ])
   return [
     markdownTable(
       ['ms', 'nodes', 'children', 'rqlited', 'processor time', 'to bare', 'answer', 'to bare'],

@@ -22,39 +22,59 @@ export interface Measurement {
   readonly unrecorded: number
 }
 
-/** Starts three nodes, warms them up with one turn, and lets them take turns with bare rqlited. */
+/** Starts three nodes of each checkout, warms them up with one turn, and lets them take turns with bare rqlited. */
 export const measureOperation = async (
   operation: Operation,
   bare: BareCycle,
-  { atOnce, profile, ...config }: LifeConfig,
-): Promise<Measurement> => {
+  { atOnce, profile, against, ...config }: LifeConfig,
+): Promise<readonly Measurement[]> => {
   const count = config.count * (operation.factor ?? 1)
   // The default. Test clusters check more often, which costs idle time.
-  await using network = await Network.start({ nodes: 3, sets: ['discovery.health_check_interval=10s'], profile })
+  const init = { nodes: 3, sets: ['discovery.health_check_interval=10s'] }
+  await using own = await Network.start({ ...init, profile })
+  await using other = against === undefined ? undefined : await Network.start({ ...init, checkout: against })
+  const sides = (other ? [own, other] : [own]).map((network) => ({ network, rounds: [] as Round[], unrecorded: 0 }))
   const namesOf = (turn: number): string[] => Array.from({ length: count }, (_, at) => operation.nameOf(turn, at))
-  const runTurn = async (turn: number, answers: Samples): Promise<void> => {
+  const runTurn = async (network: Network, turn: number, answers: Samples): Promise<void> => {
     for (const names = namesOf(turn); names.length > 0; await network.asleep())
       await Promise.all(names.splice(0, atOnce).map((database) => operation.run(network, database, answers)))
   }
-  await operation.prepare?.(network, namesOf(0))
-  await runTurn(0, new Samples())
-  await network.settle()
-  const rounds: Round[] = []
-  let unrecorded = 0
-  for (let turn = 1; turn <= config.rounds; turn += 1) {
-    const round = { bare: await bare.turn(), ours: await network.measure(count, (answers) => runTurn(turn, answers)) }
-    progress(`  round ${turn}: ${totalMs(round.ours).toFixed(0)} ms, bare ${totalMs(round.bare).toFixed(0)} ms`)
-    rounds.push(round)
-    for (const database of namesOf(turn)) unrecorded += network.unrecorded(database)
+  for (const { network } of sides) {
+    await operation.prepare?.(network, namesOf(0))
+    await runTurn(network, 0, new Samples())
+    await network.settle()
   }
-  const disk = network.diskUsage(operation.nameOf(config.rounds, 0))
-  await checkRows(network, namesOf(config.rounds), operation.rowsAfter(config.rounds))
-  return { rounds, disk, unrecorded }
+  for (let turn = 1; turn <= config.rounds; turn += 1) {
+    const bareTurn = await bare.turn()
+    for (const side of turn % 2 === 1 ? sides : sides.toReversed()) {
+      const ours = await side.network.measure(count, (answers) => runTurn(side.network, turn, answers))
+      const whose = side.network === own ? '' : ' against'
+      progress(`  round ${turn}${whose}: ${totalMs(ours).toFixed(0)} ms, bare ${totalMs(bareTurn).toFixed(0)} ms`)
+      side.rounds.push({ bare: bareTurn, ours })
+      for (const database of namesOf(turn)) side.unrecorded += side.network.unrecorded(database)
+    }
+  }
+  const last = operation.nameOf(config.rounds, 0)
+  const results = sides.map(({ network, ...side }) => ({ ...side, disk: network.diskUsage(last) }))
+  for (const { network } of sides) await checkRows(network, namesOf(config.rounds), operation.rowsAfter(config.rounds))
+  return results
 }
 
+/** Measures the repair for one checkout after the other. */
+export const measureRepairs = async (bare: BareCycle, config: LifeConfig): Promise<readonly Measurement[]> => [
+  await measureRepair(bare, config),
+  ...(config.against === undefined
+    ? []
+    : [await measureRepair(bare, { ...config, profile: undefined }, config.against)]),
+]
+
 /** Three nodes hold sleeping databases, and one node is lost. A fourth takes its replicas, all in one turn. */
-export const measureRepair = async (bare: BareCycle, { count, rounds, profile }: LifeConfig): Promise<Measurement> => {
-  await using network = await Network.start({ nodes: 4, sets: ['database.balance=false'], profile })
+const measureRepair = async (
+  bare: BareCycle,
+  { count, rounds, profile }: LifeConfig,
+  checkout?: string,
+): Promise<Measurement> => {
+  await using network = await Network.start({ nodes: 4, sets: ['database.balance=false'], profile, checkout })
   const { cluster } = network
   const [, , lost, spare] = cluster.nodes
   if (lost === undefined || spare === undefined) throw new Error('the cluster lacks nodes')

@@ -5,7 +5,7 @@ import { createHttpHelper, eventually, type TestCluster, type TestNode } from '@
 import { profilerOption, whileProfiled } from '../mixed/profiling.js'
 import { exitedChildrenMs, processorTimeMs, processTree, runsProgram, treeUsage } from '../processor-time.js'
 import { Samples } from '../samples.js'
-import { startOurs } from '../throughput/clusters.js'
+import { programsOf, startOurs } from '../throughput/clusters.js'
 import type { ProcessorTime, Turn } from './turn.js'
 
 /** After the last replica has stopped, the nodes still exchange records and hashes. */
@@ -30,7 +30,9 @@ interface NetworkInit {
   readonly nodes: number
   readonly sets: readonly string[]
   /** Directory for CPU profiles. */
-  readonly profile: string | undefined
+  readonly profile?: string | undefined
+  /** The built checkout whose nodes run. @default this one */
+  readonly checkout?: string | undefined
 }
 
 /** Nodes whose databases sleep between the operations. */
@@ -44,9 +46,10 @@ export class Network implements AsyncDisposable {
     this.#isProfiled = isProfiled
   }
 
-  static async start({ nodes, sets, profile }: NetworkInit): Promise<Network> {
+  static async start({ nodes, sets, profile, checkout }: NetworkInit): Promise<Network> {
     const launcher = (): readonly string[] => ['sh', '-c', `exec "$0" ${profilerOption(profile)} "$@"`]
-    const cluster = await startOurs({ nodes, gateway: false, launcher, sets: [...SETS, ...sets] }, undefined)
+    const init = { nodes, gateway: false, launcher, programs: programsOf(checkout), sets: [...SETS, ...sets] }
+    const cluster = await startOurs(init, undefined)
     return new Network(cluster, profile !== undefined)
   }
 

@@ -27,6 +27,10 @@ const PORTS_PER_CLUSTER = 6
 /** Linux divides the processors among sessions. In one with the load, all nodes together would weigh as much as the replicas of one. */
 export const OWN_SESSION = process.platform === 'linux' ? ['setsid'] : []
 
+/** Lets a test cluster run the nodes of another built checkout, if one is given. */
+export const programsOf = (checkout: string | undefined): { readonly node?: string } =>
+  checkout === undefined ? {} : { node: join(checkout, 'apps/node/dist/main.js') }
+
 /** What a load can go to. */
 export interface Servers extends Readonly<Record<BareName, readonly BareCluster[]>> {
   readonly ours: TestCluster
