@@ -237,15 +237,27 @@ test.each<[string, string | Uint8Array, string]>([
   ],
   [
     'Czech, whose bytes are letters of windows-1252 too',
-    Buffer.from('a,b\n1,M\xecsto\n2,Dvo\xf8\xe1k\n3,p\xf9j\xe8ka', 'latin1'),
+    Buffer.from('a,b\n1,Ji\xf8\xed\n2,Dvo\xf8\xe1k\n3,Kov\xe1\xf8', 'latin1'),
     'line 2: the text is not UTF-8, and looks more like windows-1250',
   ],
   [
     'Czech after a long text in ASCII',
-    Buffer.from(`a,b\n${'1,x\n'.repeat(40_000)}2,M\xecsto\n2,Dvo\xf8\xe1k\n3,p\xf9j\xe8ka`, 'latin1'),
+    Buffer.from(`a,b\n${'1,x\n'.repeat(40_000)}2,Ji\xf8\xed\n2,Dvo\xf8\xe1k\n3,Kov\xe1\xf8`, 'latin1'),
     'line 40002: the text is not UTF-8, and looks more like windows-1250',
   ],
   ['letters of a Mac', Buffer.from('a,b\n1,Gr\x9fn', 'latin1'), 'line 2: the text is neither'],
+  [
+    'names from a Mac',
+    Buffer.from('a,b\n1,B\x9ahm\n2,M\x9fller\n3,Sch\x8afer', 'latin1'),
+    'line 2: the text is neither',
+  ],
+  ['Spanish from a Mac', Buffer.from('a,b\n1,Jos\x8e\n2,Mar\x92a', 'latin1'), 'line 2: the text is neither'],
+  [
+    'Polish, whose ń is the ñ of windows-1252',
+    Buffer.from('a,b\n1,katalo\xf1ski', 'latin1'),
+    'line 2: the text is neither',
+  ],
+  ['Czech with ě and ů', Buffer.from('a,b\n1,M\xecsto\n2,p\xf9j\xe8ka', 'latin1'), 'line 2: the text is neither'],
   ['letters of DOS', Buffer.from('a,b\n1,K\x84se', 'latin1'), 'line 2: the text is neither'],
   ['two encodings', Buffer.from('a,b\n1,\xc3\xa9\n2,Zo\xeb\n', 'latin1'), 'line 3: "Zo\ufffd" is not UTF-8'],
   ['UTF-16 that was cut off', utf16('\ufeffa,b\n1,xy').subarray(0, -1), 'line 2: the text is not utf-16le'],
@@ -255,6 +267,13 @@ test.each<[string, string | Uint8Array, string]>([
     expect.objectContaining({ code: 'FILE_INVALID', message: expect.stringContaining(message) }),
   )
 })
+
+test.each(['Calabrò', 'Eloá', 'Muñoz', 'Camões', 'Niccolò', 'où'])(
+  '%s in windows-1252 is not taken for another encoding',
+  (name) => {
+    expect(load(Buffer.from(`a,b\n1,${name}\n`, 'latin1')).rows).toEqual([[1n, name]])
+  },
+)
 
 test.each<[ImportSettings, string]>([
   [{ encoding: 'klingon' }, 'INVALID_VALUE'],

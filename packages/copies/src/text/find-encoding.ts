@@ -1,7 +1,7 @@
 import { isAscii, isUtf8 } from 'node:buffer'
 import { unicodeEncodingOf } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
-import { guessOtherThanWestern, guessUtf16, textIn, WESTERN } from './guess-encoding.js'
+import { guessOtherThanWestern, guessUtf16, isGarbled, textIn, WESTERN } from './guess-encoding.js'
 import { lineError, type OnNote, shown } from './line-error.js'
 import { headOf, lineAt, piecesOf, type TextSource } from './text-file.js'
 
@@ -63,16 +63,10 @@ const checkUtf8 = (source: TextSource, isDeclared: boolean, { keepsBytes, onNote
   return source
 }
 
-/**
- * What windows-1252 makes of other encodings: unused bytes, four other characters than ASCII in a row, or a sign between the letters of a word.
- * The detector misses these in short texts, and in those of DOS and the Mac.
- */
-const GARBLED = /[\x81\x8d\x8f\x90\x9d]|\P{ASCII}{4}|[A-Za-z][‚ƒ„†‡ˆ‰‹˜›¡-¦¯±³¶¹¾¿][a-z]|[a-z][ŠŒŽ”Ÿ][a-z]/u
-
 /** The detector's guess is only named. It is wrong too often for the rows to depend on it. */
 const refuseOtherThanWestern = (places: readonly Buffer[], line: number): void => {
   const other = guessOtherThanWestern(Buffer.concat(places))
-  const garbled = places.filter((place) => GARBLED.test(textIn(WESTERN, place)))
+  const garbled = places.filter(isGarbled)
   if (garbled.length > places.length / 4)
     throw lineError(line, `the text is neither UTF-8 nor ${WESTERN}`, nameIt(other))
   if (other !== undefined)

@@ -6,9 +6,19 @@ export const WESTERN = 'windows-1252'
 /** The library has models of the Western languages under both names. */
 const AS_WESTERN = [WESTERN, 'iso-8859-1']
 /** Common encodings that `TextDecoder` has too. Each further one is another chance of a wrong guess. */
-const OTHERS = [
-  ...[1250, 1251, 1253, 1254, 1255, 1256, 1257].map((page) => `windows-${page}`),
-  ...['macintosh', 'koi8-r', 'tis-620', 'shift_jis', 'euc-jp', 'euc-kr', 'gb18030', 'big5'],
+const LATIN = ['windows-1250', 'windows-1254', 'windows-1257', 'macintosh']
+const OTHER_SCRIPTS = [
+  ...[1251, 1253, 1255, 1256].map((page) => `windows-${page}`),
+  ...['koi8-r', 'tis-620', 'shift_jis', 'euc-jp', 'euc-kr', 'gb18030', 'big5'],
+]
+
+/** What windows-1252 makes of other encodings, and Western languages do not write. The detector misses these in short texts and lists of names. */
+const GARBLED = [
+  /[\x81\x83\x8d\x8f\x90\x9d]|[\x80-\xff]{4}/, // unused bytes, ƒ, or a word in another script
+  /[a-z\xe0-\xf6][\x82\x84\x86-\x89\x8b\x94\x98\x99\x9b\xa1-\xa7\xaf\xb1\xb3\xb6\xb9\xbe\xbf][a-z]/i, // a sign within a word: K„se
+  /[a-z][\x8a\x8c\x8e\x9f]|[A-Z][\x8a\x8c\x8e\x9f][a-z]/, // a Mac's vowels as capitals: JosŽ, MŸller
+  /[b-df-hj-np-tv-z]\x9a[b-df-hj-np-tv-z]/i, // its ö: Bšhm
+  /[\xec\xf9][a-z]|\xf5(?!e)|\xf1(?![aeiouy\xe0-\xfc])|\xe8[aiou]/, // ě, ů, ő, ń and č: Mìsto, Gyõr, Gdañsk
 ]
 
 /** By how much another encoding must score better than windows-1252. DESIGN.md has the measurement. */
@@ -27,14 +37,20 @@ export const guessUtf16 = (head: Buffer): string | undefined => {
   return even > odd ? 'utf-16be' : 'utf-16le'
 }
 
+/** Whether windows-1252 makes no Western text of these bytes. */
+export const isGarbled = (bytes: Buffer): boolean => GARBLED.some((pattern) => pattern.test(bytes.toString('latin1')))
+
 /** The encoding that fits parts of a text clearly better than windows-1252, if there is one. */
 export const guessOtherThanWestern = (sample: Buffer): string | undefined => {
-  const other = leaderOf(sample, OTHERS, 1)
+  const text = sample.toString('latin1')
+  const other = leaderOf(sample, /[\x80-\xff]{3}/.test(text) ? [...LATIN, ...OTHER_SCRIPTS] : LATIN, 1)
   if (other === undefined) return undefined
   // A list of Spanish names can score better as Slovak. Only the words that the two encodings read differently can decide.
-  const words = sample.toString('latin1').split(/[^A-Za-z\x80-\xff]+/)
-  const disputed = words.filter((word) => !isSameIn(other, Buffer.from(word, 'latin1')))
-  return leaderOf(Buffer.from(` ${disputed.join(' ')} \n`, 'latin1'), [other], LEAD.factor)
+  const words = text.split(/[^A-Za-z\x80-\xff]+/).map((word) => Buffer.from(word, 'latin1'))
+  const disputed = words.filter((word) => !isSameIn(other, word))
+  if (disputed.filter(isGarbled).length > disputed.length / 4) return other
+  const joined = disputed.map((word) => word.toString('latin1')).join(' ')
+  return leaderOf(Buffer.from(` ${joined} \n`, 'latin1'), [other], LEAD.factor)
 }
 
 /** The text of some bytes. Without `stream`, some versions of Node.js decode windows-1252 as ISO 8859-1, which has no euro sign. */
