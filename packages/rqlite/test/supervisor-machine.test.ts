@@ -25,7 +25,6 @@ interface World {
 type Act =
   | 'start'
   | 'stop'
-  | 'detach'
   | 'launched'
   | 'launchFailed'
   | 'launchRefused'
@@ -37,7 +36,6 @@ type Act =
 const ACTS: readonly Act[] = [
   'start',
   'stop',
-  'detach',
   'launched',
   'launchFailed',
   'launchRefused',
@@ -67,8 +65,6 @@ const perform = (world: World, act: Act): void => {
       return void feed(world, { type: 'startRequested' })
     case 'stop':
       return void feed(world, { type: 'stopRequested' })
-    case 'detach':
-      return void feed(world, { type: 'detachRequested' })
     case 'launched':
     case 'launchFailed':
     case 'launchRefused': {
@@ -126,32 +122,13 @@ describe('the supervisor', () => {
     fc.assert(
       fc.property(acts, fc.boolean(), (sequence, run) => {
         const world = newWorld()
-        for (const act of sequence.filter((act) => act !== 'detach')) perform(world, act)
+        for (const act of sequence) perform(world, act)
         perform(world, run ? 'start' : 'stop')
         settle(world)
         expect(world.live).toHaveLength(run ? 1 : 0)
         expect(world.state.phase).toBe(run ? 'ready' : 'stopped')
       }),
       { numRuns: 2_000 },
-    )
-  })
-
-  test('touches nothing once it is detached', () => {
-    fc.assert(
-      fc.property(acts, acts, (before, after) => {
-        const world = newWorld()
-        for (const act of before) perform(world, act)
-        feed(world, { type: 'detachRequested' })
-        for (const type of ['startRequested', 'stopRequested', 'timerElapsed', 'detachRequested'] as const) {
-          expect(feed(world, { type })).toEqual([])
-        }
-        const { incarnation } = world.state
-        for (const type of ['launched', 'launchFailed', 'launchRefused', 'becameReady', 'exited'] as const) {
-          expect(feed(world, { type, incarnation })).toEqual([])
-        }
-        for (const act of after) perform(world, act)
-        expect(world.state.phase).toBe('detached')
-      }),
     )
   })
 

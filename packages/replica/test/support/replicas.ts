@@ -12,7 +12,6 @@ import {
   createReplicaProcess,
   describeRqlited,
   findRqlited,
-  type ProcessHost,
   type ReplicaProcess,
   type ReplicaSpec,
 } from '@dbcluster/rqlite'
@@ -41,16 +40,7 @@ export interface TestReplicas {
 export const startReplicas = async (count: number): Promise<TestReplicas> => {
   const binary = await describeRqlited(await findRqlited({ configuredPath: process.env.DBCLUSTER_RQLITED }))
   const directory = await mkdtemp(join(tmpdir(), 'dbcluster-query-'))
-  const started = new Map<number, { readonly exited: Promise<unknown>; signal(name: NodeJS.Signals): boolean }>()
-  const real = createNodeProcessHost({ pollMs: 20 })
-  const host: ProcessHost = {
-    ...real,
-    async spawn(command) {
-      const running = await real.spawn(command)
-      started.set(running.pid, running as never)
-      return running
-    },
-  }
+  const host = createNodeProcessHost({ pollMs: 20 })
   const ports = await freePorts(2 * count)
   const specs = Array.from({ length: count }, (_, at): ReplicaSpec => {
     const [httpPort = 0, raftPort = 0, first = 0] = [ports[2 * at], ports[2 * at + 1], ports[1]]
@@ -107,10 +97,7 @@ export const startReplicas = async (count: number): Promise<TestReplicas> => {
     return process
   }
   const end = async (signal: NodeJS.Signals): Promise<void> => {
-    for (const process of processes) process.detach()
-    for (const running of started.values()) running.signal(signal)
-    await Promise.all([...started.values()].map((running) => running.exited))
-    started.clear()
+    await Promise.all(processes.map((process) => process.stop({ kill: signal === 'SIGKILL' })))
     await Promise.all(processes.map(({ client }) => client.close()))
   }
   const stop = async (): Promise<void> => {

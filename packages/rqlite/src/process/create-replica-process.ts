@@ -117,26 +117,20 @@ class SupervisedReplica implements ReplicaProcess {
   async stop(options: StopOptions = {}): Promise<void> {
     this.#stopping = options
     this.#dispatch({ type: 'stopRequested' })
-    await untilPhase(this, (phase) => phase === 'stopped' || phase === 'detached')
+    await untilPhase(this, (phase) => phase === 'stopped')
   }
 
   signal(name: 'SIGSTOP' | 'SIGCONT'): void {
     this.#process?.signal(name)
   }
 
-  detach(): void {
-    this.#dispatch({ type: 'detachRequested' })
-    void this.client.close().catch(() => undefined)
-  }
-
   async ready(signal?: AbortSignal): Promise<void> {
-    await untilPhase(this, (phase) => ['ready', 'failed', 'stopped', 'detached'].includes(phase), signal)
+    await untilPhase(this, (phase) => ['ready', 'failed', 'stopped'].includes(phase), signal)
     const { phase } = this.#machine
     if (phase === 'ready') return
     if (phase === 'failed' && this.#error !== undefined) throw this.#error
-    const stopped = phase === 'stopped' || phase === 'detached'
     throw new DbClusterError(
-      stopped ? 'SHUTTING_DOWN' : 'CANCELLED',
+      phase === 'stopped' ? 'SHUTTING_DOWN' : 'CANCELLED',
       `${this.#spec.database}: replica is ${phase}, not ready`,
       { hint: this.#error?.message, details: { phase }, cause: this.#error },
     )
@@ -189,8 +183,6 @@ class SupervisedReplica implements ReplicaProcess {
         return this.#arm(effect.delayMs)
       case 'cancelTimer':
         return clearTimeout(this.#timer)
-      case 'release':
-        return this.#release()
     }
   }
 
@@ -214,7 +206,6 @@ class SupervisedReplica implements ReplicaProcess {
       const { process, adopted } = await launch(context)
       this.#process = process
       this.#adopted = adopted
-      if (this.#machine.phase === 'detached') return this.#release()
       clearInterval(this.#logCheck)
       this.#logCheck = setInterval(() => void boundLog(this.#files, this.#logMaxBytes), LOG_CHECK_MS).unref()
       this.#cancelRenewal()
@@ -251,7 +242,6 @@ class SupervisedReplica implements ReplicaProcess {
   }
 
   async #onExited(incarnation: number, exit: ProcessExit): Promise<void> {
-    if (this.#machine.phase === 'detached') return
     clearInterval(this.#logCheck)
     this.#cancelRenewal()
     if (this.#machine.phase !== 'stopping' && this.#machine.phase !== 'killing') {
@@ -272,13 +262,5 @@ class SupervisedReplica implements ReplicaProcess {
     this.#logger.info('Restarting rqlited with a new certificate', { pid: this.#process?.pid })
     this.#dispatch({ type: 'stopRequested' })
     this.#dispatch({ type: 'startRequested' })
-  }
-
-  #release(): void {
-    clearInterval(this.#logCheck)
-    this.#cancelRenewal()
-    this.#process?.release()
-    this.#process = undefined
-    this.#probe?.abort()
   }
 }

@@ -35,8 +35,6 @@ export interface ReplicaProcess {
   stop(options?: StopOptions): Promise<void>
   /** Pauses or resumes the process. */
   signal?(name: 'SIGSTOP' | 'SIGCONT'): void
-  /** Gives the process up without touching it: it runs on, and a later `start` of another object adopts it. */
-  detach(): void
   /**
    * Resolves when it is ready.
    * @throws DbClusterError `RQLITED_START_FAILED` or `RQLITED_REFUSED` when it gave up; `SHUTTING_DOWN` when it is

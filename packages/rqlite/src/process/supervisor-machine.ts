@@ -19,12 +19,10 @@ export type ReplicaPhase =
   | 'backoff'
   /** Ended too often too quickly, or may not start; stays so until started again. */
   | 'failed'
-  /** Given up without touching the process. */
-  | 'detached'
 
 /** What happens to a supervisor. Answers carry the incarnation of the launch that they belong to. */
 export type SupervisorEvent =
-  | { readonly type: 'startRequested' | 'stopRequested' | 'detachRequested' | 'timerElapsed' }
+  | { readonly type: 'startRequested' | 'stopRequested' | 'timerElapsed' }
   | {
       readonly type: 'launched' | 'launchFailed' | 'launchRefused' | 'becameReady' | 'exited'
       readonly incarnation: number
@@ -33,7 +31,7 @@ export type SupervisorEvent =
 /** What the shell is to do. Timers replace each other: there is one. */
 export type SupervisorEffect =
   | { readonly type: 'launch'; readonly incarnation: number }
-  | { readonly type: 'probe' | 'terminate' | 'kill' | 'armGrace' | 'cancelTimer' | 'release' }
+  | { readonly type: 'probe' | 'terminate' | 'kill' | 'armGrace' | 'cancelTimer' }
   | { readonly type: 'armBackoff'; readonly delayMs: number }
 
 export interface SupervisorState {
@@ -81,7 +79,7 @@ type EffectName = PlainEffect | 'launch'
 type Cell = readonly [next: Next, ...effects: EffectName[]]
 type EventType = SupervisorEvent['type']
 
-type AnswerType = Exclude<EventType, 'startRequested' | 'stopRequested' | 'detachRequested'>
+type AnswerType = Exclude<EventType, 'startRequested' | 'stopRequested'>
 
 /** Answers that change nothing in a phase, unless its row says otherwise. */
 const quietIn = (phase: ReplicaPhase): Record<AnswerType, Cell> => ({
@@ -99,13 +97,11 @@ const TABLE: Readonly<Record<ReplicaPhase, Readonly<Record<EventType, Cell>>>> =
     ...quietIn('stopped'),
     startRequested: ['launching', 'launch'],
     stopRequested: ['stopped'],
-    detachRequested: ['detached'],
   },
   launching: {
     ...quietIn('launching'),
     startRequested: ['launching'],
     stopRequested: ['cancelling'],
-    detachRequested: ['detached', 'release'],
     launched: ['starting', 'probe'],
     launchFailed: ['ended'],
     launchRefused: ['failed'],
@@ -115,7 +111,6 @@ const TABLE: Readonly<Record<ReplicaPhase, Readonly<Record<EventType, Cell>>>> =
     ...quietIn('cancelling'),
     startRequested: ['launching'],
     stopRequested: ['cancelling'],
-    detachRequested: ['detached', 'release'],
     launched: ['stopping', 'terminate', 'armGrace'],
     launchFailed: ['done'],
     launchRefused: ['done'],
@@ -125,7 +120,6 @@ const TABLE: Readonly<Record<ReplicaPhase, Readonly<Record<EventType, Cell>>>> =
     ...quietIn('starting'),
     startRequested: ['starting'],
     stopRequested: ['stopping', 'terminate', 'armGrace'],
-    detachRequested: ['detached', 'release'],
     launchRefused: ['failed'],
     becameReady: ['ready'],
     exited: ['ended'],
@@ -134,14 +128,12 @@ const TABLE: Readonly<Record<ReplicaPhase, Readonly<Record<EventType, Cell>>>> =
     ...quietIn('ready'),
     startRequested: ['ready'],
     stopRequested: ['stopping', 'terminate', 'armGrace'],
-    detachRequested: ['detached', 'release'],
     exited: ['ended'],
   },
   stopping: {
     ...quietIn('stopping'),
     startRequested: ['stopping'],
     stopRequested: ['stopping'],
-    detachRequested: ['detached', 'cancelTimer', 'release'],
     exited: ['done', 'cancelTimer'],
     timerElapsed: ['killing', 'kill', 'armGrace'],
   },
@@ -149,7 +141,6 @@ const TABLE: Readonly<Record<ReplicaPhase, Readonly<Record<EventType, Cell>>>> =
     ...quietIn('killing'),
     startRequested: ['killing'],
     stopRequested: ['killing'],
-    detachRequested: ['detached', 'cancelTimer', 'release'],
     exited: ['done', 'cancelTimer'],
     timerElapsed: ['killing', 'kill', 'armGrace'],
   },
@@ -157,20 +148,12 @@ const TABLE: Readonly<Record<ReplicaPhase, Readonly<Record<EventType, Cell>>>> =
     ...quietIn('backoff'),
     startRequested: ['backoff'],
     stopRequested: ['stopped', 'cancelTimer'],
-    detachRequested: ['detached', 'cancelTimer'],
     timerElapsed: ['launching', 'launch'],
   },
   failed: {
     ...quietIn('failed'),
     startRequested: ['launching', 'launch'],
     stopRequested: ['stopped'],
-    detachRequested: ['detached'],
-  },
-  detached: {
-    ...quietIn('detached'),
-    startRequested: ['detached'],
-    stopRequested: ['detached'],
-    detachRequested: ['detached'],
   },
 }
 
@@ -209,7 +192,7 @@ const failuresBefore = (state: SupervisorState, event: SupervisorEvent): number 
   event.type === 'startRequested' && (state.phase === 'failed' || state.phase === 'stopped') ? 0 : state.quickFailures
 
 const to = (state: SupervisorState, phase: ReplicaPhase, effects: readonly SupervisorEffect[]): SupervisorStep => ({
-  state: { ...state, phase, readyAtMs: undefined, wanted: state.wanted && phase !== 'failed' && phase !== 'detached' },
+  state: { ...state, phase, readyAtMs: undefined, wanted: state.wanted && phase !== 'failed' },
   effects,
 })
 

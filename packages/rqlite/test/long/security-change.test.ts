@@ -99,7 +99,7 @@ describe('a change of the cluster key', () => {
     before.process.start()
     await isReady(before)
     const { pid } = before.process.state
-    before.process.detach()
+    await bench.abandon(before.process)
     const after = successor(before, testSecurity('new', 'old'))
     after.process.start()
     await isReady(after)
@@ -107,11 +107,11 @@ describe('a change of the cluster key', () => {
     expect(after.process.state.pid).not.toBe(pid)
     const adoptable = after.process.state.pid
     const last = successor(after, testSecurity('new', 'old'))
-    after.process.detach()
+    await bench.abandon(after.process)
     last.process.start()
     await isReady(last)
     expect(last.process.state).toMatchObject({ adopted: true, pid: adoptable })
-    last.process.detach()
+    await bench.abandon(last.process)
     const ofLaterHistory = successor(last, testSecurity('new', 'old'), 1)
     ofLaterHistory.process.start()
     await isReady(ofLaterHistory)
@@ -148,7 +148,7 @@ describe('a cluster that was made without protection', () => {
     await makeTable([before])
     await write([before], 7)
     const { pid } = before.process.state
-    before.process.detach()
+    await bench.abandon(before.process)
     const after = successor(before, testSecurity('key'))
     after.process.start()
     await isReady(after)

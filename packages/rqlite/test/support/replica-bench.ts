@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -12,6 +13,7 @@ import {
 } from '../../src/index.js'
 import { hostAndPort } from '../../src/internals/raft-peer.js'
 import type { ReplicaProcessInit } from '../../src/process/create-replica-process.js'
+import type { RunningProcess } from '../../src/process/process-host.js'
 import { silentLogger } from './silent-logger.js'
 import { testSecurity } from './test-security.js'
 
@@ -20,6 +22,8 @@ export interface ReplicaBench {
   readonly directory: string
   readonly spec: (name: string, over?: Partial<ReplicaSpec>) => Promise<ReplicaSpec>
   readonly create: (spec: ReplicaSpec, over?: Partial<ReplicaProcessInit>) => ReplicaProcess
+  /** Ends a supervisor as the death of its node does: its rqlited runs on. */
+  readonly abandon: (process: ReplicaProcess) => Promise<void>
   /** Three ready replicas, the first of which bootstrapped. */
   readonly cluster: (over?: Partial<ReplicaSpec>) => Promise<readonly [Replica, Replica, Replica]>
   readonly dispose: () => Promise<void>
@@ -37,16 +41,27 @@ export const createReplicaBench = async (
 ): Promise<ReplicaBench> => {
   const directory = await mkdtemp(join(tmpdir(), 'dbcluster-rqlite-'))
   const real = createNodeProcessHost({ pollMs: 20 })
-  const started: { readonly pid: number; readonly exited: Promise<unknown>; signal(name: 'SIGKILL'): boolean }[] = []
-  const host: ProcessHost = {
-    ...real,
-    async spawn(command) {
-      const running = await real.spawn({ ...command, args: change(command.args) })
-      started.push(running)
-      return running
-    },
+  const started: RunningProcess[] = []
+  const processes = new Map<ReplicaProcess, AbortController>()
+
+  /** Once the signal is aborted, the supervisor takes its process for gone, and cannot reach it. */
+  const hostUntil = (cut: AbortSignal): ProcessHost => {
+    const gone = once(cut, 'abort').then(() => ({ code: undefined, signal: undefined }))
+    const watched = (running: RunningProcess): RunningProcess => ({
+      ...running,
+      exited: Promise.race([running.exited, gone]),
+      signal: (name) => !cut.aborted && running.signal(name),
+    })
+    return {
+      ...real,
+      async spawn(command) {
+        const running = await real.spawn({ ...command, args: change(command.args) })
+        started.push(running)
+        return watched(running)
+      },
+      find: (...sought) => real.find(...sought).then((found) => found && watched(found)),
+    }
   }
-  const processes: ReplicaProcess[] = []
 
   const spec = async (name: string, over: Partial<ReplicaSpec> = {}): Promise<ReplicaSpec> => {
     const [httpPort = 0, raftPort = 0] = await freePorts(2)
@@ -67,9 +82,18 @@ export const createReplicaBench = async (
   }
 
   const create = (of: ReplicaSpec, over: Partial<ReplicaProcessInit> = {}): ReplicaProcess => {
-    const made = createReplicaProcess({ spec: of, binary, ...over })({ logger: silentLogger, host })
-    processes.push(made)
+    const cut = new AbortController()
+    const made = createReplicaProcess({ spec: of, binary, ...over })({
+      logger: silentLogger,
+      host: hostUntil(cut.signal),
+    })
+    processes.set(made, cut)
     return made
+  }
+
+  const abandon = async (process: ReplicaProcess): Promise<void> => {
+    processes.get(process)?.abort()
+    await process.stop()
   }
 
   const cluster = async (over: Partial<ReplicaSpec> = {}): Promise<readonly [Replica, Replica, Replica]> => {
@@ -84,11 +108,11 @@ export const createReplicaBench = async (
   }
 
   const dispose = async (): Promise<void> => {
-    for (const process of processes) process.detach()
+    await Promise.all([...processes.keys()].map((process) => abandon(process).then(() => process.client.close())))
     for (const running of started) running.signal('SIGKILL')
     await Promise.all(started.map((running) => running.exited))
     await rm(directory, { recursive: true, force: true })
   }
 
-  return { directory, spec, create, cluster, dispose }
+  return { directory, spec, create, abandon, cluster, dispose }
 }
