@@ -207,3 +207,17 @@ test('a node that has not begun to scrub, such as a dormant one, writes no file 
   await scrubber.stop()
   expect(file.read()).toBeUndefined()
 })
+
+test('a stop waits for the write that removes an erased name', async () => {
+  start(1)
+  const [name = ''] = names(1)
+  await scrubber.request(order('one', name))
+  await pass(MINUTE)
+  expect(file.json).toContain(name)
+  const write = file.write.bind(file)
+  file.write = (state) => taking(1_000)().then(() => write(state))
+  scrubber.forget(name)
+  const atStop = scrubber.stop().then(() => file.json)
+  await pass(1_000)
+  expect(await atStop).not.toContain(name)
+})
