@@ -1,12 +1,13 @@
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, existsSync, readdirSync, readlinkSync } from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
 import type { RowsResult } from '@dbcluster/protocol'
 import { valuesOf } from '@dbcluster/protocol'
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals'
 import { FileReader, type ReadsJob } from '../src/index.js'
 import { ReadScheduler } from '../src/process/read-scheduler.js'
-import { readerProgram } from './support/reader-program.js'
+import { buildProgram, readerProgram } from './support/reader-program.js'
 import { WrittenFile } from './support/written-file.js'
 
 const LIMITS = { rowsMax: 100_000, bytesMax: 10_000_000 }
@@ -70,6 +71,18 @@ describe('a file reader', () => {
     await turnEnds().then(turnEnds)
     stop.abort()
     expect(await endless).toEqual([1])
+  })
+
+  it('keeps a script running until its read has ended, and no longer', () => {
+    const job = { file: written.file, statement: { sql: COUNT, params: [] }, limits: LIMITS }
+    const script = buildProgram(
+      'script',
+      fileURLToPath(new URL('../', import.meta.url)),
+      `import { FileReader } from './src/file-reader.js'
+const reader = new FileReader(${JSON.stringify({ program, processesMax: 2 })})
+console.log((await reader.read(${JSON.stringify(job)}, { signal: AbortSignal.timeout(30_000) })).rows)`,
+    )
+    expect(execFileSync(process.execPath, [script], { encoding: 'utf8', timeout: 20_000 })).toBe('[[2]]\n')
   })
 
   it('answers many at once, each with its own result or error', async () => {

@@ -116,8 +116,8 @@ export class ReadScheduler {
       this.#enqueue(jobs)
     }
     for (const [reader, batch] of batches) reader.send(batch)
-    const needsWatch = ({ jobCount, running }: ReaderProcess): boolean => jobCount > 1 || running?.isWanted === false
-    if (this.#waiting.size > 0 || this.#pool.processes.some(needsWatch)) this.#pool.pollLater()
+    // The timer also keeps a script running until its reads have ended, which the processes do not.
+    if (this.#waiting.size > 0 || this.#pool.processes.some(({ jobCount }) => jobCount > 0)) this.#pool.pollLater()
   }
 
   /** Waits for a process that has the file open, unless that is slow or works for another tenant. */
