@@ -248,7 +248,7 @@ test.each<[string, string | Uint8Array, string]>([
   ['letters of a Mac', Buffer.from('a,b\n1,Gr\x9fn', 'latin1'), 'line 2: the text is neither'],
   [
     'names from a Mac',
-    Buffer.from('a,b\n1,B\x9ahm\n2,M\x9fller\n3,Sch\x8afer', 'latin1'),
+    Buffer.from('a,b\n1,Str\x9amberg\n2,Engstr\x9am\n3,M\x8cnsson', 'latin1'),
     'line 2: the text is neither',
   ],
   ['Spanish from a Mac', Buffer.from('a,b\n1,Jos\x8e\n2,Mar\x92a', 'latin1'), 'line 2: the text is neither'],
@@ -268,7 +268,7 @@ test.each<[string, string | Uint8Array, string]>([
   )
 })
 
-test.each(['Calabrò', 'Eloá', 'Muñoz', 'Camões', 'Niccolò', 'où'])(
+test.each(['Calabrò', 'Eloá Silva', 'Muñoz', 'Camões', 'Niccolò', 'où'])(
   '%s in windows-1252 is not taken for another encoding',
   (name) => {
     expect(load(Buffer.from(`a,b\n1,${name}\n`, 'latin1')).rows).toEqual([[1n, name]])
