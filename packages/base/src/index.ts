@@ -29,6 +29,8 @@ export {
   journalModeBytes,
   pageBytesOf,
 } from './sqlite/file-format.js'
+export { diffPage, type FileChanges, type PageChange, patchPage } from './sqlite/page-changes.js'
+export { fileChecksum, pageChecksum, withCommonHeader } from './sqlite/page-checksums.js'
 export { hasDamagedFrame } from './sqlite/wal/damage.js'
 export {
   countFrames,

@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs'
 import { crc32 } from 'node:zlib'
-import { DATABASE_HEADER, filePieces, journalModeBytes } from '@dbcluster/base'
+import { filePieces, withCommonHeader } from '@dbcluster/base'
 
 /** A smaller file is read at once, because a turn of the thread pool costs more than the read. */
 const SMALL_BYTES = 256 * 1024
@@ -39,15 +39,6 @@ export const checksumNow = (path: string, isSqlite: boolean): number | undefined
   } catch (error) {
     return unreadable(error)
   }
-}
-
-/** Each rqlited counts the changes of its own file, and notes its version of SQLite. A start sets an imported file to WAL mode. */
-const withCommonHeader = (start: Buffer): Buffer => {
-  const { bytes, journalModeAt, changeCounterAt, validForAt } = DATABASE_HEADER
-  if (start.length < bytes) return start
-  const mode = start.subarray(journalModeAt, journalModeAt + 2)
-  if (mode.equals(journalModeBytes('rollback'))) mode.set(journalModeBytes('wal'))
-  return start.fill(0, changeCounterAt, changeCounterAt + 4).fill(0, validForAt, bytes)
 }
 
 const unreadable = (error: unknown): undefined => {
