@@ -43,6 +43,7 @@ export {
   withWal,
   writeFrame,
 } from './sqlite/wal/frames.js'
+export { appendCommit, emptyFrameIndex, type FrameIndex, indexFrames, readOwnWal } from './sqlite/wal/own-wal.js'
 export { addFrames, readWalIndex, type WalIndex } from './sqlite/wal/shared-index.js'
 export { suggest } from './suggest.js'
 export { replaceDurably, syncLocalPath, syncPath } from './sync-files.js'
