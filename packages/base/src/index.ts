@@ -31,6 +31,17 @@ export {
 } from './sqlite/file-format.js'
 export { diffPage, type FileChanges, type PageChange, patchPage } from './sqlite/page-changes.js'
 export { fileChecksum, pageChecksum, withCommonHeader } from './sqlite/page-checksums.js'
+export {
+  checksumOfPages,
+  isUnreadable,
+  type PageSums,
+  pageSumsPath,
+  readPageSums,
+  sumPages,
+  sumPagesNow,
+  UNLISTED_MAX_BYTES,
+  writePageSums,
+} from './sqlite/page-sums.js'
 export { hasDamagedFrame } from './sqlite/wal/damage.js'
 export {
   countFrames,

@@ -1,12 +1,9 @@
 import { readFileSync, statSync } from 'node:fs'
 import { crc32 } from 'node:zlib'
-import { filePieces, withCommonHeader } from '@dbcluster/base'
+import { filePieces, isUnreadable, withCommonHeader } from '@dbcluster/base'
 
 /** A smaller file is read at once, because a turn of the thread pool costs more than the read. */
 const SMALL_BYTES = 256 * 1024
-
-/** These errors are a fault of the file. All others are a fault of this process, such as a lack of descriptors. */
-const UNREADABLE: ReadonlySet<string | undefined> = new Set(['ENOENT', 'ENOTDIR', 'EISDIR', 'EIO', 'EBADMSG'])
 
 interface How {
   /** Leave out the fields of the header in which sound replicas differ. @default false */
@@ -42,6 +39,6 @@ export const checksumNow = (path: string, isSqlite: boolean): number | undefined
 }
 
 const unreadable = (error: unknown): undefined => {
-  if (UNREADABLE.has((error as NodeJS.ErrnoException).code)) return undefined
+  if (isUnreadable(error)) return undefined
   throw error
 }

@@ -32,7 +32,7 @@ export const withChecksums = async (
 ): Promise<StopFile & { readonly damage?: Damage }> => {
   const snapshot = hasChecksums(dirname(directory)) ? await storedSnapshot(directory) : undefined
   if (snapshot === undefined || bytesOf(replicaFiles(directory).wal) > 0) return { record }
-  const { database: checksum, snapshot: other } = await checksumsOfTwins(twinsOf(directory, snapshot.id), signal)
+  const { database: checksum, snapshot: other } = await checksumsOfTwins(twinsOf(directory, snapshot.id), signal, true)
   if (checksum !== undefined && checksum === other)
     return { record: { ...record, checksum }, snapshot: snapshot.id, files: await stateOf(directory, snapshot.id) }
   const indexes = { snapshotIndex: snapshot.index, lastIndex: record.lastIndex }

@@ -5,8 +5,8 @@
 import { constants } from 'node:fs'
 import { copyFile, mkdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { syncPath } from '@dbcluster/base'
-import { removeIfPresent, replicaFiles, statOf } from '../internals/replica-files.js'
+import { checksumOfPages, sumPages, syncPath, UNLISTED_MAX_BYTES, writePageSums } from '@dbcluster/base'
+import { bytesOf, removeIfPresent, replicaFiles, statOf } from '../internals/replica-files.js'
 import { snapshotFile } from '../internals/snapshot-store.js'
 import { checksumOf } from './checksum.js'
 
@@ -22,13 +22,21 @@ export const twinsOf = (directory: string, id: string): Twins<string> => ({
   snapshot: snapshotFile(directory, id),
 })
 
-/** Their checksums; undefined for a file that cannot be read. @throws as `checksumOf` */
+/**
+ * Their checksums; undefined for a file that cannot be read.
+ * @param listsPages whether the SQLite file gets its list of page sums, which spares the first read of a sleeper a pass
+ * @throws as `checksumOf`
+ */
 export const checksumsOfTwins = async (
   paths: Twins<string>,
   signal: AbortSignal | undefined,
+  listsPages = false,
 ): Promise<Twins<number | undefined>> => {
   const how = { isSqlite: true, signal }
-  const database = await checksumOf(paths.database, how)
+  const isListed = listsPages && bytesOf(paths.database) > UNLISTED_MAX_BYTES
+  const pages = isListed ? await sumPages(paths.database, signal) : undefined
+  if (pages !== undefined) writePageSums(paths.database, pages)
+  const database = pages === undefined ? await checksumOf(paths.database, how) : checksumOfPages(pages)
   // Until its first start, a replica has one file with both names.
   const isOneFile = statOf(paths.database)?.ino === statOf(paths.snapshot)?.ino
   return { database, snapshot: isOneFile ? database : await checksumOf(paths.snapshot, how) }

@@ -2,19 +2,20 @@
 import { hash } from 'node:crypto'
 import { mkdirSync, readdirSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { type FileSeries, fetchFiles, readPiece, syncLocalPath, transferFailure } from '@dbcluster/base'
+import { type FileSeries, fetchFiles, pageSumsPath, readPiece, syncLocalPath, transferFailure } from '@dbcluster/base'
 import type { CopyPiece } from '@dbcluster/protocol'
 import { linkOrCopy } from '../../internals/replica-files.js'
 
 type CopiedFile = CopyPiece['files'][number]
 
-/** The files below a directory, sorted. The index of the write-ahead log is left out, because readers change it and SQLite rebuilds it. */
+/** The files below a directory, sorted. The index of the write-ahead log and the page sums are left out, because readers change and rebuild them. */
 export const filesIn = (data: string): CopiedFile[] => {
   const files = new Map<bigint, CopiedFile>()
   for (const name of readdirSync(data, { recursive: true, encoding: 'utf8' }).sort()) {
-    const found = name.endsWith('-shm')
-      ? undefined
-      : statSync(join(data, name), { bigint: true, throwIfNoEntry: false })
+    const found =
+      name.endsWith('-shm') || name.endsWith(pageSumsPath(''))
+        ? undefined
+        : statSync(join(data, name), { bigint: true, throwIfNoEntry: false })
     if (!found?.isFile() || (name.endsWith('-wal') && found.size === 0n)) continue
     const names = [...(files.get(found.ino)?.names ?? []), name]
     files.set(found.ino, { names, bytes: Number(found.size), version: `${found.ino} ${found.mtimeNs}` })
