@@ -1,8 +1,13 @@
 import { bareBinary } from '@dbcluster/testkit'
-import { type ApplicationConfig, type ApplicationValues, applicationConfig } from './application/options.js'
-import { fill, SYSTEMS, type System } from './application/systems.js'
+import {
+  type ApplicationConfig,
+  type ApplicationValues,
+  applicationConfig,
+  type SystemName,
+} from './application/options.js'
+import { SYSTEMS, type System } from './application/systems.js'
 import { load, type Measured, measureIdle, type Side, takeTurns } from './application/turns.js'
-import { type Kind, Workload } from './application/workload.js'
+import { isRefusal, type Kind, Workload } from './application/workload.js'
 import { format } from './many/many-report.js'
 import { progress } from './many/progress.js'
 import { whileProfiled } from './mixed/profiling.js'
@@ -11,6 +16,7 @@ import { median } from './throughput/comparison.js'
 
 /** Go and C are compiled beforehand, so these systems only have to open their connections. */
 const COMPILED = ['bare', 'postgres']
+const FAULTS_SHOWN = 10
 
 /** The requests of an ordinary application, beside the limit, bare rqlite and PostgreSQL. */
 export const benchApplication = async (rounds: number, values: ApplicationValues): Promise<string> => {
@@ -22,54 +28,115 @@ export const benchApplication = async (rounds: number, values: ApplicationValues
       progress(`${name} starts`)
       const system = await SYSTEMS[name](config)
       started.push(system)
-      await fill(system, config)
-      sides.push({ name, system, workload: new Workload(config, config.dialect), clients: config.clients })
+      await system.fill()
+      sides.push({ name, system, workload: new Workload(config, config.dialect) })
     }
     const rows = await measure(sides, config)
-    for (const { system, workload } of sides) await workload.check(system.databases)
-    const { databases, clients, issues, tables, dialect, seconds, warmUpSeconds } = config
-    const options = `--databases ${databases} --clients ${clients} --issues ${issues} --tables ${tables} --sql ${dialect} --rounds ${rounds} --seconds ${seconds} --warm-up ${warmUpSeconds}`
-    const table = markdownTable(HEADER, rows, 2)
-    return `${table}\n\nEach system has exactly the acknowledged writes. rqlite ${(await bareBinary()).version}, \`${options}\`.\n`
+    const isSpoilt = ({ errors, times }: Row): boolean => times.count === 0 || (errors.size > 0 && !config.hasCustomers)
+    if (rows.some(isSpoilt)) process.exitCode = 1
+    const notes = [...rows.flatMap(errorsOf), ...(await check(sides))].join('\n')
+    const method = `rqlite ${(await bareBinary()).version}, \`${optionsOf(config)}\`.\n`
+    return [tableOf(rows), notes, method].filter((part) => part !== '').join('\n\n')
   } finally {
     await Promise.all(started.map((system) => system[Symbol.asyncDispose]()))
   }
 }
 
-const HEADER = ['kind', 'system', 'requests/s', 'p99 ms', 'processor µs', 'cost', 'rate to bare']
+/** One kind of request at one system. */
+interface Row extends Measured {
+  readonly kind: Kind
+  readonly name: SystemName
+  /** The processor time divided by the limit's. */
+  readonly cost: number
+  /** The median over the rounds. */
+  readonly toBare: number
+}
 
 /** In turns, because nodes that wait through the whole warm-up of another system measure up to a fifth dearer. */
-const warmUp = async (sides: readonly Side[], { kinds, seconds, warmUpSeconds }: ApplicationConfig): Promise<void> => {
+const warmUp = async (sides: readonly Side[], config: ApplicationConfig): Promise<void> => {
+  const { seconds, warmUpSeconds, hasCustomers } = config
   progress('the systems warm up')
   for (let left = warmUpSeconds; left > 0; left -= seconds) {
-    const due = sides.filter(({ name }) => left <= seconds || !COMPILED.includes(name))
-    for (const side of due) await load(side, kinds, { seconds: Math.min(left, seconds) })
+    // Each connection of PostgreSQL has to load the catalog of each customer.
+    const due = sides.filter(({ name }) => hasCustomers || left <= seconds || !COMPILED.includes(name))
+    for (const side of due) await load(side, { ...config, seconds: Math.min(left, seconds) })
   }
 }
 
-const measure = async (sides: readonly Side[], config: ApplicationConfig): Promise<readonly string[][]> => {
+const measure = async (sides: readonly Side[], config: ApplicationConfig): Promise<readonly Row[]> => {
   await warmUp(sides, config)
   const idle = await measureIdle(sides)
   const profiled = sides.flatMap(({ system }) => system.profiled ?? [])
-  const rows: string[][] = []
+  const rows: Row[] = []
   for (const kind of config.kinds) {
-    const added = rowsOf(kind, sides, await whileProfiled(profiled, () => takeTurns(sides, kind, { ...config, idle })))
-    for (const row of added) progress(row.join(' | '))
+    const measured = await whileProfiled(profiled, () => takeTurns(sides, kind, { ...config, idle }))
+    const [limit, bare] = [config.hasCustomers ? 'log' : 'limit', 'bare'].map(
+      (name) => measured[sides.findIndex((side) => side.name === name)],
+    )
+    const added = measured.map((one, at) => ({
+      ...one,
+      kind,
+      name: (sides[at] as Side).name,
+      cost: one.processorMs / Number(limit?.processorMs),
+      toBare: median(one.rates.map((rate, round) => rate / Number(bare?.rates[round]))),
+    }))
+    progress(tableOf(added))
     rows.push(...added)
   }
   return rows
 }
 
-/** The cost is the processor time divided by the limit's. A ratio of rates is the median over the rounds. */
-const rowsOf = (kind: Kind, sides: readonly Side[], measured: readonly Measured[]): string[][] => {
-  const [limit, bare] = ['limit', 'bare'].map((name) => measured[sides.findIndex((side) => side.name === name)])
-  return measured.map(({ rates, p99Ms, processorMs }, at) => [
-    kind,
-    sides[at]?.name ?? '',
-    format(median(rates)),
-    format(p99Ms),
-    format(1_000 * processorMs),
-    limit === undefined ? '' : (processorMs / limit.processorMs).toFixed(2),
-    bare === undefined ? '' : median(rates.map((rate, round) => rate / (bare.rates[round] as number))).toFixed(2),
-  ])
+const fixed = (value: number, digits: number): string => (Number.isFinite(value) ? value.toFixed(digits) : '')
+const latency = ({ times }: Row, share: number): string => (times.count === 0 ? '' : format(times.percentile(share)))
+const countErrors = ({ errors }: Row, areRefusals: boolean): string =>
+  String([...errors].reduce((sum, [code, count]) => sum + (isRefusal(code) === areRefusals ? count : 0), 0))
+
+const COLUMNS: Readonly<Record<string, (row: Row) => string>> = {
+  kind: ({ kind }) => kind,
+  system: ({ name }) => name,
+  'requests/s': ({ rates }) => format(median(rates)),
+  'p50 ms': (row) => latency(row, 0.5),
+  'p99 ms': (row) => latency(row, 0.99),
+  refused: (row) => countErrors(row, true),
+  failed: (row) => countErrors(row, false),
+  'wakes per 1,000': ({ wakes, times }) => fixed((1_000 * Number(wakes)) / times.count, 1),
+  'processor µs': ({ processorMs }) => format(1_000 * processorMs),
+  cost: ({ cost }) => fixed(cost, 2),
+  'rate to bare': ({ toBare }) => fixed(toBare, 2),
+  'others %': ({ othersShare }) => fixed(100 * othersShare, 0),
+}
+
+/** Leaves out the empty columns. */
+const tableOf = (rows: readonly Row[]): string => {
+  const columns = Object.entries(COLUMNS).filter(([, cellOf]) => rows.some((row) => cellOf(row) !== ''))
+  const cells = rows.map((row) => columns.map(([, cellOf]) => cellOf(row)))
+  return markdownTable(
+    columns.map(([title]) => title),
+    cells,
+    2,
+  )
+}
+
+const errorsOf = ({ kind, name, errors, times }: Row): readonly string[] => {
+  const counts = [...errors].map(([code, count]) => `${count} × \`${code}\``)
+  return counts.length === 0 ? [] : [`- ${name}, ${kind}: ${counts.join(', ')}, beside ${times.count} successes.`]
+}
+
+const check = async (sides: readonly Side[]): Promise<readonly string[]> => {
+  progress('the rows are checked')
+  const lines: string[] = []
+  for (const { name, system, workload } of sides) {
+    const { checked, faults } = await workload.check(system.databases)
+    if (faults.length > 0) process.exitCode = 1
+    const verdict = faults.length === 0 ? 'all have the right rows' : `${faults.length} have WRONG ROWS`
+    if (checked > 0) lines.push(`- ${name}: ${checked} databases got writes, and ${verdict}.`)
+    lines.push(...faults.slice(0, FAULTS_SHOWN).map((fault) => `  - ${fault}`))
+  }
+  return lines
+}
+
+const optionsOf = (config: ApplicationConfig): string => {
+  const { databases, choice, clients, rate, issues, tables, dialect, rounds, seconds, warmUpSeconds } = config
+  const load = rate === undefined ? `--clients ${clients}` : `--rate ${rate}`
+  return `--${config.hasCustomers ? 'customers' : 'databases'} ${databases} --choice ${choice} ${load} --issues ${issues} --tables ${tables} --sql ${dialect} --rounds ${rounds} --seconds ${seconds} --warm-up ${warmUpSeconds}`
 }

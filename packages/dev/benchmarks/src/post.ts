@@ -11,6 +11,19 @@ export const postForJson = async <T>(...request: Request): Promise<T> => JSON.pa
 
 type Request = readonly [url: string, body: unknown, headers?: Readonly<Record<string, string>>]
 
+/** A response with an error. */
+export class ResponseError extends Error {
+  /** The first error code in it, if the server has such codes. */
+  readonly code: string | undefined
+  readonly body: string
+
+  constructor(message: string, body: string) {
+    super(`${message} ${body.slice(0, 300)}`)
+    this.code = /"code":"(\w+)"/.exec(body)?.[1]
+    this.body = body
+  }
+}
+
 const send = (...[url, body, headers = {}]: Request): Promise<string> =>
   new Promise((resolve, reject) => {
     const options = { method: 'POST', agent: AGENT, headers: { 'content-type': 'application/json', ...headers } }
@@ -23,7 +36,7 @@ const send = (...[url, body, headers = {}]: Request): Promise<string> =>
       response.on('end', () =>
         response.statusCode === 200 && !text.includes('"error"')
           ? resolve(text)
-          : reject(new Error(`${url}: ${response.statusCode} ${text.slice(0, 300)}`)),
+          : reject(new ResponseError(`${url}: ${response.statusCode}`, text)),
       )
       response.on('error', reject)
     })

@@ -1,6 +1,6 @@
-import { postForJson } from '../post.js'
+import { postForJson, ResponseError } from '../post.js'
 import { any, type Statement } from './reads.js'
-import type { Database } from './workload.js'
+import { type Database, Uncommitted } from './workload.js'
 
 interface Pipeline {
   readonly baton: string | null
@@ -21,15 +21,23 @@ export const overLibsql = (urls: readonly string[], name: string, key: string): 
   const anyUrl = (): string => pipelines[any(pipelines.length) - 1] as string
   const send = (url: string, requests: readonly object[], baton?: string | null): Promise<Pipeline> =>
     postForJson(url, { baton, requests }, headers)
-  const rowsOf = async (statement: Statement) =>
-    (await send(anyUrl(), [execute(statement), CLOSE])).results[0]?.response.result?.rows ?? []
+  const rowsOf = async (url: string, statement: Statement) =>
+    (await send(url, [execute(statement), CLOSE])).results[0]?.response.result?.rows ?? []
   return {
-    one: async (statement) => (await rowsOf(statement)).length,
-    text: async (sql) => String((await rowsOf([sql]))[0]?.[0]?.value),
+    one: async (statement) => (await rowsOf(anyUrl(), statement)).length,
+    texts: (sql) => Promise.all(pipelines.map(async (url) => String((await rowsOf(url, [sql]))[0]?.[0]?.value))),
     transaction: async (statements) => {
       const [url, [first, ...others]] = [anyUrl(), statements.map(execute)]
-      let { baton } = await send(url, [execute(['BEGIN IMMEDIATE']), first as object])
-      for (const request of others) ({ baton } = await send(url, [request], baton))
+      let baton: Pipeline['baton'] | undefined
+      try {
+        ;({ baton } = await send(url, [execute(['BEGIN IMMEDIATE']), first as object]))
+        for (const request of others) ({ baton } = await send(url, [request], baton))
+      } catch (error) {
+        // An open stream would hold the database until its time is over.
+        if (error instanceof ResponseError) baton = /"baton":"([^"]+)"/.exec(error.body)?.[1] ?? baton
+        if (baton) await send(url, [CLOSE], baton).catch(() => undefined)
+        throw new Uncommitted(error as Error)
+      }
       await send(url, [execute(['COMMIT']), CLOSE], baton)
     },
   }
@@ -52,7 +60,7 @@ export const overRqlite = (urls: readonly string[]): Database => {
       // Some versions of rqlite return no rows for a write.
       return values?.length ?? rows_affected ?? 0
     },
-    text: async (sql) => String((await send('query?level=strong', [[sql]])).values?.[0]?.[0]),
+    texts: async (sql) => [String((await send('query?level=strong', [[sql]])).values?.[0]?.[0])],
     transaction: async (statements) => void (await send('request?transaction', statements)),
   }
 }

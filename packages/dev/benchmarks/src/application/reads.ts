@@ -7,6 +7,9 @@ export const PAGE = 20
 /** A random number from 1 to `last`. */
 export const any = (last: number): number => 1 + Math.floor(Math.random() * last)
 
+/** How a request picks the number of its database. By Zipf's law, number 2 gets about half as many requests as number 1, and so on. */
+export const CHOICES = { even: any, zipf: (last: number): number => Math.floor((last + 1) ** Math.random()) } as const
+
 /** The four reads, as each kind of client writes them. The texts of the ORMs were recorded from Drizzle 0.45 and Prisma 7. */
 export const DIALECTS = {
   plain: {

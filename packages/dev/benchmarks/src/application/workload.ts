@@ -1,5 +1,9 @@
 /** What an issue tracker sends to its database. */
 
+import { errorTraits } from '@dbcluster/protocol'
+import { eventually } from '@dbcluster/testkit'
+import { inGroups } from '../throughput/clusters.js'
+import { Ledger, type WriteKind } from './ledger.js'
 import { any, DIALECTS, PAGE, type Statement, USERS } from './reads.js'
 
 /** One database of one system. */
@@ -8,9 +12,22 @@ export interface Database {
   one(statement: Statement): Promise<number>
   /** Each statement is a request of its own, where the system has open transactions. */
   transaction(statements: readonly Statement[]): Promise<void>
-  /** The text in the first value of a result. */
-  text(sql: string): Promise<string>
+  /** The text in the first value of a result, from each server that has its own way to read. */
+  texts(sql: string): Promise<readonly string[]>
 }
+
+/** The failure of a transaction whose commit was never sent. */
+export class Uncommitted extends Error {
+  readonly code: string | undefined
+
+  constructor(cause: NodeJS.ErrnoException) {
+    super(cause.message, { cause })
+    this.code = cause.code
+  }
+}
+
+/** Whether a server says with this error code that it has applied nothing, and that the client may try again. */
+export const isRefusal = (code: string): boolean => errorTraits(code).retryable
 
 /** The size of each database. */
 export interface Shape {
@@ -46,6 +63,7 @@ export const schemaOf = ({ issues, tables }: Shape, key = 'INTEGER PRIMARY KEY')
 /** Each kind of request, with its share of the mixed load in percent. */
 export const KINDS = { key: 30, list: 25, join: 25, count: 10, insert: 4, update: 3, transaction: 3, mixed: 0 } as const
 export type Kind = keyof typeof KINDS
+type SingleKind = Exclude<Kind, 'mixed'>
 
 const DECK = (Object.keys(KINDS) as Kind[]).flatMap((kind) => new Array<Kind>(KINDS[kind]).fill(kind))
 const TOTALS = "SELECT (SELECT count(*) FROM comments) || ' ' || sum(replies) FROM issues"
@@ -54,15 +72,51 @@ const TOTALS = "SELECT (SELECT count(*) FROM comments) || ' ' || sum(replies) FR
 export class Workload {
   readonly #issues: number
   readonly #reads: (typeof DIALECTS)[keyof typeof DIALECTS]
-  readonly #acknowledged = { comments: 0, replies: 0 }
+  readonly #ledgers = new Map<Database, Ledger>()
 
   constructor({ issues }: Shape, dialect: keyof typeof DIALECTS) {
     this.#issues = issues
     this.#reads = DIALECTS[dialect]
   }
 
-  /** @throws Error if the request fails, or a read has too few rows */
-  async send(kind: Kind, database: Database): Promise<void> {
+  /** @returns the error code, if the request fails. @throws Error for a failure without a code, such as a result with too few rows */
+  async send(wanted: Kind, database: Database): Promise<string | undefined> {
+    const kind = wanted === 'mixed' ? (DECK[any(DECK.length) - 1] as SingleKind) : wanted
+    if (isWrite(kind) && !this.#ledgers.has(database)) this.#ledgers.set(database, new Ledger())
+    const count = (outcome: 'acknowledged' | 'unknown'): void => {
+      if (isWrite(kind)) (this.#ledgers.get(database) as Ledger)[outcome][kind] += 1
+    }
+    try {
+      await this.#request(kind, database)
+      return void count('acknowledged')
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException
+      if (code === undefined) throw error
+      if (!isRefusal(code) && !(error instanceof Uncommitted)) count('unknown')
+      return code
+    }
+  }
+
+  /** Reads each database that a write was sent to. @returns their number, and a line for each one with other rows than its writes allow */
+  async check(
+    databases: readonly Database[],
+  ): Promise<{ readonly checked: number; readonly faults: readonly string[] }> {
+    const faults: string[] = []
+    await inGroups([...this.#ledgers], async ([database, ledger]) => {
+      for (const text of new Set(await eventually('the rows are read', () => database.texts(TOTALS)))) {
+        const [all = Number.NaN, replies = Number.NaN] = text.split(' ').map(Number)
+        const comments = all - COMMENTS_PER_ISSUE * this.#issues
+        if (ledger.explains(comments, replies)) continue
+        const number = databases.indexOf(database) + 1
+        faults.push(
+          `database ${number} has ${comments} new comments and ${replies} replies after ${JSON.stringify(ledger)}`,
+        )
+      }
+    })
+    return { checked: this.#ledgers.size, faults }
+  }
+
+  #request(kind: SingleKind, database: Database): Promise<void> {
     const [id, project] = [any(this.#issues), any(this.#issues / ISSUES_PER_PROJECT)]
     switch (kind) {
       case 'key':
@@ -73,33 +127,17 @@ export class Workload {
         return read(database, this.#reads.join(id), COMMENTS_PER_ISSUE)
       case 'count':
         return read(database, this.#reads.count(project), 3)
-      case 'mixed':
-        return this.send(DECK[any(DECK.length) - 1] as Kind, database)
       case 'insert':
-        await read(database, [insert(id)], 1)
-        break
+        return read(database, [insert(id)], 1)
       case 'update':
-        await read(database, [update(id)], 1)
-        break
+        return read(database, [update(id)], 1)
       case 'transaction':
-        await database.transaction([...DIALECTS.plain.key(id), insert(id), update(id)])
+        return database.transaction([...DIALECTS.plain.key(id), insert(id), update(id)])
     }
-    if (kind !== 'update') this.#acknowledged.comments += 1
-    if (kind !== 'insert') this.#acknowledged.replies += 1
-  }
-
-  /** @throws Error unless the databases have exactly the acknowledged writes */
-  async check(databases: readonly Database[]): Promise<void> {
-    const found = { comments: -COMMENTS_PER_ISSUE * this.#issues * databases.length, replies: 0 }
-    for (const database of databases) {
-      const [comments, replies] = (await database.text(TOTALS)).split(' ')
-      found.comments += Number(comments)
-      found.replies += Number(replies)
-    }
-    const [rows, writes] = [JSON.stringify(found), JSON.stringify(this.#acknowledged)]
-    if (rows !== writes) throw new Error(`the rows have ${rows}, but ${writes} were acknowledged`)
   }
 }
+
+const isWrite = (kind: Kind): kind is WriteKind => kind === 'insert' || kind === 'update' || kind === 'transaction'
 
 const insert = (id: number): Statement => [
   'INSERT INTO comments (issue, author, body) VALUES (?, ?, ?) RETURNING id, created',

@@ -19,12 +19,16 @@ export const parseCounts = (text: string): Counts => {
   for (const [title, { metric, kind }] of Object.entries(COUNTERS)) {
     const name = `dbcluster_(?:node_)?${metric}_total`
     if (!new RegExp(`^# TYPE ${name} `, 'm').test(text)) continue
-    counts[title] = [...text.matchAll(new RegExp(`^${name}(\\{.*\\})? (\\S+)$`, 'gm'))]
-      .filter(([, labels]) => kind === undefined || labels?.includes(`kind="${kind}"`))
-      .reduce((sum, [, , value]) => sum + Number(value), 0)
+    counts[title] = sumOf(text, name, kind)
   }
   return counts
 }
+
+/** The sum of one metric's values in such a text. @param name a regular expression @param kind only the values with this label */
+export const sumOf = (text: string, name: string, kind?: string): number =>
+  [...text.matchAll(new RegExp(`^${name}(\\{.*\\})? (\\S+)$`, 'gm'))]
+    .filter(([, labels]) => kind === undefined || labels?.includes(`kind="${kind}"`))
+    .reduce((sum, [, , value]) => sum + Number(value), 0)
 
 /** How much each counter has grown. */
 export const countsSince = (before: Counts, after: Counts): Counts =>

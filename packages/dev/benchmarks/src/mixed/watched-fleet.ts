@@ -23,18 +23,20 @@ export const createWatchedFleet = async ({
   profile,
   ...cluster
 }: WatchedFleetInit): Promise<WatchedFleet> => {
+  const { launcher, scrape } = await watchNodes(profile)
+  const fleet = new Fleet({ awakeMax, cluster: { ...cluster, launcher } })
+  return { fleet, counts: async () => parseCounts(await scrape()), [Symbol.asyncDispose]: () => fleet.discard() }
+}
+
+/** @returns a launcher with which nodes serve their metrics and can profile a turn, and a function that gets the metrics of all */
+export const watchNodes = async (profile: string | undefined) => {
   const addresses = (await findPortRanges(NODES, 1)).map(({ start }) => `127.0.0.1:${start}`)
   const nodeOptions = profilerOption(profile)
   const launcher = (index: number): readonly string[] =>
     index < NODES ? ['sh', '-c', `exec "$0" ${nodeOptions} "$@" --set metrics.listen=${addresses[index]}`] : []
-  const scrape = async (address: string): Promise<string> =>
+  const scrapeOne = async (address: string): Promise<string> =>
     (await fetch(`http://${address}/metrics`, { headers: { connection: 'close' } })).text()
-  const fleet = new Fleet({ awakeMax, cluster: { ...cluster, launcher } })
-  return {
-    fleet,
-    counts: async () => parseCounts((await Promise.all(addresses.map(scrape))).join('\n')),
-    [Symbol.asyncDispose]: () => fleet.discard(),
-  }
+  return { launcher, scrape: async (): Promise<string> => (await Promise.all(addresses.map(scrapeOne))).join('\n') }
 }
 
 /** The processes of all nodes. `children` are the readers, the spawners and the like. */

@@ -1,5 +1,4 @@
-import { DATABASE_HEADER } from '@dbcluster/base'
-import { Engine, FilePages, loadModule, type Work } from '@dbcluster/reader'
+import { Engine, loadModule, type Work } from '@dbcluster/reader'
 
 const [INTEGER, TEXT, ROW, DONE, STABLE_PLANS, TRANSIENT] = [1, 3, 100, 101, 1007, -1]
 /** Long, because nothing here takes a read over. The checks still cost their time. */
@@ -13,38 +12,25 @@ const { c } = sqlite
 let untilMs = 0
 engine.work = { isLate: () => performance.now() > untilMs }
 
-/** The pages of a replica. Its rqlited never takes a snapshot, so they need no check. */
-export class LiveFile {
-  readonly pages: FilePages
-
-  constructor(path: string) {
-    this.pages = new FilePages(path)
-    this.refresh()
-  }
-
-  /** The random number that each write stores. */
-  get version(): number {
-    return this.pages.header.readUInt32BE(DATABASE_HEADER.applicationIdAt)
-  }
-
-  /** Takes the new frames. */
-  refresh(): void {
-    this.pages.refresh()
-  }
+/** What a connection reads. */
+export interface Pages {
+  readonly bytes: number
+  read(target: Uint8Array, at: number): unknown
 }
 
 /** A connection whose statements outlive writes. It is its own file for SQLite, and keeps the pages that it writes in memory. */
 export class Connection {
+  /** The pages by their offsets. */
   readonly written = new Map<number, Uint8Array>()
-  readonly #file: LiveFile
+  readonly #pages: Pages
   readonly #database: number
   readonly #statements = new Map<
     string,
     { readonly statement: number; readonly width: number; readonly head: string }
   >()
 
-  constructor(file: LiveFile) {
-    this.#file = file
+  constructor(pages: Pages) {
+    this.#pages = pages
     this.#database = engine.open(this, { foreignKeys: true })
     engine.checkEvery(this.#database, BUDGET.instructions)
     c.sqlite3__wasm_db_config_ip(this.#database, STABLE_PLANS, 1, 0)
@@ -52,7 +38,9 @@ export class Connection {
   }
 
   get bytes(): number {
-    return this.#file.pages.bytes
+    let { bytes } = this.#pages
+    for (const [at, page] of this.written) bytes = Math.max(bytes, at + page.length)
+    return bytes
   }
 
   /** The rows that the last statement has changed. */
@@ -66,7 +54,7 @@ export class Connection {
 
   read(target: Uint8Array, at: number): true {
     const own = this.written.get(at)
-    if (own === undefined) this.#file.pages.read(target, at)
+    if (own === undefined) this.#pages.read(target, at)
     else target.set(own)
     return true
   }
@@ -89,6 +77,12 @@ export class Connection {
     c.sqlite3_reset(statement)
     if (code !== DONE) throw this.#error()
     return head + rows
+  }
+
+  /** Not named `close`, which SQLite would call. */
+  end(): void {
+    for (const { statement } of this.#statements.values()) c.sqlite3_finalize(statement)
+    c.sqlite3_close_v2(this.#database)
   }
 
   #prepare(sql: string) {
@@ -127,3 +121,5 @@ export const headOf = (names: readonly string[]): string =>
 
 export const tailOf = (changes: number, rowid: Value = null): string =>
   `],"affected_row_count":${changes},"last_insert_rowid":${rowid === null ? null : `"${rowid}"`}}}}`
+
+export const NO_COUNTS = tailOf(0)

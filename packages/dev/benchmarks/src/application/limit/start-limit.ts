@@ -1,20 +1,22 @@
 import { type ChildProcess, execFileSync, fork, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { connect } from 'node:tls'
 import { RQLITED_ENVIRONMENT, type RqliteBinary } from '@dbcluster/rqlite'
 import { bareBinary, eventually, findPortRanges, startReaper } from '@dbcluster/testkit'
+import { DatabaseSync } from '@photostructure/sqlite'
 import { NODES } from '../../many/fleet.js'
 import { post } from '../../post.js'
 import { inGroups } from '../../throughput/clusters.js'
 import type { LimitNodeInit } from './limit-node.js'
+import type { ReplicaInit } from './own-replica.js'
 import { AS_NODE, NODE_USER } from './rqlite-user.js'
 
 export const LIMIT_KEY = 'the-key'
 
-/** The least that the load can cost on rqlite, with TLS, libp2p, a credential, leases and the proof of writes. */
+/** The least that the load can cost on rqlite, with TLS, libp2p, a credential and leases. */
 export interface Limit {
   readonly urls: readonly string[]
   readonly pids: readonly number[]
@@ -27,6 +29,7 @@ interface RqlitedInit {
   readonly directory: string
   /** Raft has the next port. */
   readonly httpPort: number
+  readonly hasSnapshots: boolean
 }
 
 /** Longer than a run, so that no follower misses its paused leader. */
@@ -34,41 +37,66 @@ const RAFT_TIMEOUT = '7200s'
 /** Raft's request TimeoutNow behind rqlite's header byte. Without it, the first election would wait for the timeout. */
 const TIMEOUT_NOW = Buffer.from([1, 3, 0x81, 0xaf, ...Buffer.from('ProtocolVersion'), 3])
 const SERVER_NAME = 'limit'
+/** Each cluster takes it, but only the shared log uses the table. */
+const FIRST_WRITE = 'CREATE TABLE entries (number INTEGER PRIMARY KEY, deltas TEXT NOT NULL)'
 
-/** Starts three replicas of each database, and three nodes that share the leaders evenly. */
-export const startLimit = async (names: readonly string[], hasChecks: boolean): Promise<Limit> => {
+/** Starts three replicas, with the leader on this node. @returns the replica of each node */
+type StartCluster = (name: string, leader: number, hasSnapshots: boolean) => Promise<(node: number) => ReplicaInit>
+/** Makes the databases of a limit in a directory. @returns what each node has of them */
+type Prepare = (root: string, startCluster: StartCluster) => Promise<(node: number) => LimitNodeInit['storage']>
+
+/** Starts an empty rqlite cluster for each database, and three nodes that share the leaders evenly. */
+export const startLimit = (names: readonly string[], hasChecks: boolean): Promise<Limit> =>
+  start(async (_, startCluster) => {
+    const clusters: Awaited<ReturnType<StartCluster>>[] = []
+    await inGroups([...names.entries()], async ([at, name]) => {
+      clusters.push(await startCluster(name, at % NODES, false))
+    })
+    return (node) => ({ hasChecks, replicas: clusters.map((replicaOf) => replicaOf(node)) })
+  })
+
+/** Starts one rqlite cluster as the log, and three nodes. Each has a file for each database, with what these statements make. */
+export const startSharedLog = (names: readonly string[], statements: readonly string[]): Promise<Limit> =>
+  start(async (root, startCluster) => {
+    const template = join(root, 'template')
+    const database = new DatabaseSync(template)
+    database.exec(statements.join(';'))
+    database.close()
+    const directoryOf = (node: number): string => join(root, `files-${node}`)
+    for (let node = 0; node < NODES; node += 1) {
+      mkdirSync(directoryOf(node))
+      for (const name of names) copyFileSync(template, join(directoryOf(node), name))
+    }
+    // Otherwise the first sync of each file would write all of it.
+    execFileSync('sync', ['--file-system', root])
+    const replicaOf = await startCluster('log', 0, true)
+    return (node) => ({ directory: directoryOf(node), nodes: NODES, log: replicaOf(node) })
+  })
+
+const start = async (prepare: Prepare): Promise<Limit> => {
   const binary = await bareBinary()
   const root = mkdtempSync(join(realpathSync(tmpdir()), 'dbcluster-test-limit-'))
   const { reap } = startReaper(root)
   try {
     writeSecrets(root)
     const pids: number[] = []
-    const databases: { name: string; leader: LimitNodeInit['replicas'][number]['leader'] }[] = []
-    await inGroups([...names.entries()], async ([at, name]) => {
-      const [httpPort, node] = [await findPorts(), at % NODES]
+    const storageOf = await prepare(root, async (name, node, hasSnapshots) => {
+      const httpPort = await findPorts()
+      const directoryOf = (at: number): string => join(root, `${name}-${at % NODES}`)
       const rqlited = (step: number): RqlitedInit => {
-        const directory = join(root, `${name}-${(node + step) % NODES}`)
-        return { binary, root, directory, httpPort: httpPort + 2 * step }
+        return { binary, root, directory: directoryOf(node + step), httpPort: httpPort + 2 * step, hasSnapshots }
       }
       const pid = await startLeader(rqlited(0))
-      const joining = ['-join', `127.0.0.1:${httpPort + 1}`, '-join-as', NODE_USER.username]
-      pids.push(pid, await startRqlited(rqlited(1), joining), await startRqlited(rqlited(2), joining))
-      databases.push({ name, leader: { node, pid, url: `http://127.0.0.1:${httpPort}` } })
+      pids.push(pid, await startFollower(rqlited(1), httpPort), await startFollower(rqlited(2), httpPort))
+      const leader = { node, pid, url: `http://127.0.0.1:${httpPort}` }
+      return (at) => ({ name, leader, path: join(directoryOf(at), 'db.sqlite') })
     })
     const firstPort = await findPorts()
     const linkPorts = Array.from({ length: NODES }, (_, node) => firstPort + NODES + node)
-    const nodes = linkPorts.map((_, node) => {
-      const replicas = databases.map((one) => ({ ...one, path: join(root, `${one.name}-${node}`, 'db.sqlite') }))
-      const init = {
-        node,
-        httpPort: firstPort + node,
-        linkPorts,
-        credential: `Bearer ${LIMIT_KEY}`,
-        hasChecks,
-        replicas,
-      }
-      return startNode(init, root)
-    })
+    const credential = `Bearer ${LIMIT_KEY}`
+    const nodes = linkPorts.map((_, node) =>
+      startNode({ node, httpPort: firstPort + node, linkPorts, credential, storage: storageOf(node) }, root),
+    )
     await Promise.all(nodes.map(nextMessage))
     for (const node of nodes) node.send('dial')
     await Promise.all(nodes.map(nextMessage))
@@ -97,14 +125,21 @@ const startLeader = async (init: RqlitedInit): Promise<number> => {
   connect(httpPort + 1, '127.0.0.1', { key, cert, ca: cert, servername: SERVER_NAME })
     .on('error', () => undefined)
     .end(TIMEOUT_NOW)
-  const write = (): Promise<void> =>
-    post(`http://127.0.0.1:${httpPort}/db/execute`, ['CREATE TABLE first (x)'], AS_NODE)
+  const write = (): Promise<void> => post(`http://127.0.0.1:${httpPort}/db/execute`, [FIRST_WRITE], AS_NODE)
   await eventually('a replica of the limit leads', () => write().then(() => true))
   return pid
 }
 
+const startFollower = async (init: RqlitedInit, leaderPort: number): Promise<number> => {
+  const pid = await startRqlited(init, ['-join', `127.0.0.1:${leaderPort + 1}`, '-join-as', NODE_USER.username])
+  const read = (): Promise<void> =>
+    post(`http://127.0.0.1:${init.httpPort}/db/query?level=none`, ['SELECT * FROM entries'], AS_NODE)
+  await eventually('a replica of the limit follows', () => read().then(() => true))
+  return pid
+}
+
 const startRqlited = async (
-  { binary, root, directory, httpPort }: RqlitedInit,
+  { binary, root, directory, httpPort, hasSnapshots }: RqlitedInit,
   flags: readonly string[],
 ): Promise<number> => {
   const timeouts = [binary.capabilities.heartbeatFlag, '-raft-election-timeout', '-raft-leader-lease-timeout']
@@ -113,7 +148,7 @@ const startRqlited = async (
     ...['-http-addr', `127.0.0.1:${httpPort}`, '-raft-addr', `127.0.0.1:${httpPort + 1}`],
     ...['-node-cert', 'cert.pem', '-node-key', 'key.pem', '-node-ca-cert', 'cert.pem'],
     ...['-node-verify-server-name', SERVER_NAME, '-node-verify-client'],
-    ...['-raft-snap', String(2 ** 53), '-raft-snap-wal-size', '0'],
+    ...(hasSnapshots ? [] : ['-raft-snap', String(2 ** 53), '-raft-snap-wal-size', '0']),
     ...timeouts.flatMap((flag) => [flag, RAFT_TIMEOUT]),
     ...flags,
   ]
