@@ -23,6 +23,8 @@ const LAYERS = {
   coordinator: { imports: ['protocol', 'metadata'], types: ['network', 'rqlite'] },
   copies: { imports: ['protocol', 'reader', 'sql'] },
   monitor: { imports: ['protocol', 'metadata', 'sql'] },
+  // Private.
+  'shared-log': { imports: ['protocol'] },
   // L3: the way of a request. The first three are private, and bundled into query.
   replica: { imports: ['protocol', 'sql', 'metadata', 'coordinator', 'reader', 'rqlite'], types: ['copies'] },
   admin: { imports: ['protocol', 'auth', 'backup', 'sql', 'metadata', 'coordinator', 'monitor', 'rqlite', 'replica'] },
@@ -39,7 +41,7 @@ const LAYERS = {
   join: { imports: ['protocol', 'network', 'runtime'], types: ['config', 'coordinator'] },
   // For development only; not published
   'dev/testkit': { imports: ['.*'] },
-  'dev/simulation': { imports: ['base', 'protocol', 'metadata', 'coordinator'], types: ['rqlite'] },
+  'dev/simulation': { imports: ['base', 'protocol', 'metadata', 'coordinator', 'shared-log'], types: ['rqlite'] },
   'dev/acceptance': { imports: ['.*'] },
   'dev/torture': { imports: ['.*'] },
   'dev/benchmarks': { imports: ['.*'] },
@@ -134,6 +136,7 @@ export default {
     ...noNode('no-node-in-protocol', { path: '^packages/protocol/src/' }),
     ...noNode('no-node-in-sql', { path: '^packages/sql/src/' }),
     ...noNode('no-node-in-coordinator', { path: '^packages/coordinator/src/' }),
+    ...noNode('no-node-in-shared-log-core', { path: '^packages/shared-log/src/core/' }),
     ...noNode('no-node-in-client-core', { path: '^packages/client/src/', pathNot: '^packages/client/src/libp2p' }),
     {
       name: 'apps-stand-alone',

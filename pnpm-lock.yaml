@@ -1206,6 +1206,9 @@ importers:
       '@dbcluster/protocol':
         specifier: workspace:*
         version: link:../../protocol
+      '@dbcluster/shared-log':
+        specifier: workspace:*
+        version: link:../../shared-log
     devDependencies:
       '@dbcluster/ports':
         specifier: workspace:*
@@ -2191,6 +2194,34 @@ importers:
       tsup:
         specifier: 'catalog:'
         version: 8.5.1(@swc/core@1.16.22)(jiti@2.7.0)(typescript@7.1.2)(yaml@2.9.1)
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+
+  packages/shared-log:
+    dependencies:
+      '@dbcluster/base':
+        specifier: workspace:*
+        version: link:../base
+      '@dbcluster/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+    devDependencies:
+      '@jest/globals':
+        specifier: 'catalog:'
+        version: 30.5.2
+      '@swc/core':
+        specifier: 'catalog:'
+        version: 1.16.22
+      '@swc/jest':
+        specifier: 'catalog:'
+        version: 0.2.39(@swc/core@1.16.22)
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      jest:
+        specifier: 'catalog:'
+        version: 30.5.2(@types/node@20.19.43)
       typescript:
         specifier: 'catalog:'
         version: 7.1.2

@@ -233,6 +233,12 @@ export {
 } from './peers/quarantine-question.js'
 export { RAFT_REPORT_PROTOCOL, type RaftPacket, RaftPacketSchema, type RaftReport } from './peers/raft-reports.js'
 export {
+  SHARED_LOG_LIMITS,
+  SHARED_LOG_PROTOCOL,
+  type SharedLogPacket,
+  SharedLogPacketSchema,
+} from './peers/shared-log.js'
+export {
   SLEEPERS_PROTOCOL,
   SleeperRequestSchema,
   type SleeperShare,
