@@ -23,6 +23,7 @@ export {
   NARROW_POSITION_LEVEL,
   OLDEST_LEVEL,
   readVersion,
+  SHARED_LOG_LEVEL,
   UNCOMPARED_LEVEL,
   UPGRADE_ADVICE,
   versionTooOld,
@@ -337,6 +338,7 @@ export {
   parseBytes,
   parseDuration,
 } from './settings/units.js'
+export { isSharedLog, isVoterOfLog, SHARED_LOG_PREFIX, SHARED_LOG_SIZES, sharedLogName } from './shared-log-names.js'
 export {
   asReal,
   checkSqlValue,

@@ -12,7 +12,7 @@ import { DbClusterError } from './errors.js'
  * | 4 | 0.4.0 | votes on the guards of a database, and seals that end with their import; ids and lists of jobs, promotions, and previews of restores; sign-ups, and creations on a majority; reserved names; the identity of the backup store; the setting `integer_arguments`; standing leases; live queries; packs of the history and reports on them; encrypted stores; named keys, keys and tokens that end with their database, and erasure; `ALTER COLUMN`, vector indexes and `uuid()` in definitions; idempotency keys; `match` and `exclude` in lists; differences of schemas, `sort` of statements and `minRows` of the history |
  * | 5 | 0.5.0 | proofs in writes, and repairs of replicas that missed one; the outcome of an open transaction; vector indexes with a type in quotes, or with texts that are not JSON; remote reads; hashes of an acceptor's pages; creation by files, with run 0 and replicas without ports; copies of sleeping replicas; embedded replicas, with `sync` in records; stamps of schemas, and `template` and `branchPoint` in decrees; an erasure with copies, and `owners` in decrees; narrow tokens; requests to fill a history |
  * | 6 | 0.6.0 | checksums of replicas, with findings in their states, and comparisons of awake ones; marks and reports of set-backs, ids of lives, and starts in counts; questions about quarantines; `ancestors`, `branchPoints` and `templateGeneration` in decrees, and previews of erasures; heartbeats with only the changed reports; raw requests, instead of remote reads; logs of pages that are saved or handed over at a stop; random values in triggers; the message `NODE_FOUNDING`, and replacements of nodes by name; queries over many databases, and their positions |
- * | 7 | 0.7.0 | `uncompared` in the state of a replica; fences around replaced databases, and forced promotions; `lifeEnd` in records, and `earlierEndMs` in decrees; positions in the live queries of narrow tokens; questions about the ends of logs in quarantine; purges of the nodes' files |
+ * | 7 | 0.7.0 | `uncompared` in the state of a replica; fences around replaced databases, and forced promotions; `lifeEnd` in records, and `earlierEndMs` in decrees; positions in the live queries of narrow tokens; questions about the ends of logs in quarantine; purges of the nodes' files; shared logs |
  */
 export const LEVEL = 7
 
@@ -36,6 +36,9 @@ export const NARROW_POSITION_LEVEL = 7
 
 /** The level from which a node says where the logs in its quarantine end. */
 export const LOG_END_LEVEL = 7
+
+/** The level from which shared logs exist. */
+export const SHARED_LOG_LEVEL = 7
 
 /** The level of a node that announces none, and of data without a mark. */
 export const FIRST_LEVEL = 1

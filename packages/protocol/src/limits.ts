@@ -80,6 +80,8 @@ export const LIMITS = {
   gossipBytes: 256 * 1024,
   /** Members of a network; every acceptor holds every name's decree. */
   rosterMembers: 64,
+  /** Shared logs on one node. Each may be awake beside `database.max_awake` replicas, with a pair of ports. */
+  sharedLogsPerNode: 8,
   /** Replicas of one database. */
   replicationFactor: 15,
   /** Time a query may take, waking included. */

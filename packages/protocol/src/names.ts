@@ -1,5 +1,6 @@
 import { DbClusterError } from './errors.js'
 import { LIMITS } from './limits.js'
+import { isSharedLog, SHARED_LOG_APP } from './shared-log-names.js'
 
 const APP = /^[a-z][a-z0-9-]*$/
 const DATABASE = /^[a-z0-9][a-z0-9_-]*$/
@@ -41,9 +42,13 @@ export const checkDatabaseName = (name: unknown): string =>
 export const internalName = (app: string, database: string): string =>
   `${checkAppName(app)}_${checkDatabaseName(database)}`
 
-/** The pair an internal name was made of. @throws DbClusterError `INVALID_NAME` when it is no internal name */
+/**
+ * The pair an internal name was made of. A shared log has an app that {@link checkAppName} refuses.
+ * @throws DbClusterError `INVALID_NAME` when it is no internal name
+ */
 export const splitInternalName = (name: string): { readonly app: string; readonly database: string } => {
   const at = name.indexOf('_')
+  if (isSharedLog(name)) return { app: SHARED_LOG_APP, database: name.slice(at + 1) }
   if (at < 0)
     throw new DbClusterError('INVALID_NAME', `${JSON.stringify(name)} has no app before the first "_"`, {
       hint: 'write APP_DATABASE, such as demo_users',
@@ -62,6 +67,7 @@ export const finalName = (name: string): string => (name.endsWith(SUCCESSOR) ? n
 
 /** Whether a text is an internal name; for names from disk or from the wire. */
 export const isInternalName = (name: string): boolean => {
+  if (isSharedLog(name)) return true
   const at = name.indexOf('_')
   const [app, database] = [name.slice(0, at), name.slice(at + 1)]
   return (

@@ -12,8 +12,11 @@ import {
   fromJsonValue,
   internalName,
   isInternalName,
+  isSharedLog,
+  isVoterOfLog,
   parseJsonExactly,
   type SqlValue,
+  sharedLogName,
   splitInternalName,
   toJsonValue,
 } from '../src/index.js'
@@ -111,6 +114,16 @@ describe('names', () => {
     expect(() => internalName(name, 'x')).toThrow(/not a valid app name/)
   })
 
+  test('the name of a shared log is fixed, shows its voters, and belongs to no app', () => {
+    const name = sharedLogName(['NodeC', 'NodeA', 'NodeB'])
+    expect(name).toBe('0log_ebbd634da5ededbd668a14e1eebd67284c5a')
+    expect(sharedLogName(['NodeA', 'NodeB', 'NodeC'])).toBe(name)
+    expect(['NodeA', 'NodeC', 'NodeD'].map((peerId) => isVoterOfLog(name, peerId))).toEqual([true, true, false])
+    expect([name, name.slice(1), `${name}.next`].map(isSharedLog)).toEqual([true, false, false])
+    const { app, database } = splitInternalName(name)
+    expect(() => internalName(app, database)).toThrow(/not a valid app name/)
+  })
+
   const checker = createChecker(InternalNameSchema)
   const longest = `${'a'.repeat(32)}_${'b'.repeat(64)}`
   test.each([
@@ -128,6 +141,7 @@ describe('names', () => {
       'app_users\n',
       'App_users',
     ],
+    ...[sharedLogName(['a']), sharedLogName([...'abcde']), sharedLogName([...'abcdef']), '0log_', '0log_users'],
     ...['app_us\u0435rs', `a${longest}`, `${longest}b`, 'app_\u2025/x', '__proto__', 'quarantine', '1_2', 'app_1'],
   ])('a message holds %j as a name if it is an internal one', (name) => {
     expect(checker.is(name)).toBe(isInternalName(name))

@@ -68,6 +68,13 @@ export interface CallerRequests {
    */
   ensure(about: Named & { readonly wake?: boolean | undefined }): EnsuredDatabase
   /**
+   * Returns the shared log of these voters, and creates it asleep if it is missing. One voter may be away; it gets its replica when
+   * it returns. Errors: those of `ensure`, `UPGRADE_REQUIRED`, and `INVALID_VALUE` for wrong voters. `INSUFFICIENT_NODES` also means
+   * that a voter has `LIMITS.sharedLogsPerNode` logs already.
+   * @param about.voters the peer ids of 1, 3 or 5 members, this node among them
+   */
+  createLog(about: { readonly voters: readonly string[] }): EnsuredDatabase
+  /**
    * Creates the database from the SQLite file `<data_dir>/seeds/<seed>.sqlite` on this node. The caller deletes the file
    * afterwards. The answer comes when all replicas have the content of the file. An existing database of this name serves until
    * then. At that moment it is replaced, and its replicas go into quarantine.

@@ -9,6 +9,7 @@ import type { Steps } from './database/operating.js'
 import { DORMANT_REQUESTS, ignores } from './dormancy.js'
 import type { CoordinatorEvent } from './events.js'
 import type { HostAnswer, HostQuestion, ReplicaRun } from './host-questions.js'
+import { onLogRequested } from './logs/log-request.js'
 import { moving } from './moves/move-request.js'
 import { withLevel } from './network/roster/levels.js'
 import type { Parts } from './parts.js'
@@ -209,6 +210,7 @@ const inSteps =
 /** The handler of each request from a caller on this node. */
 const REQUESTS: { readonly [K in CallerRequest['kind']]: RequestHandler<K> } = {
   ensure: ({ creations }, askId, request) => creations.ensure(askId, request),
+  createLog: onLogRequested,
   seed: ({ creations }, askId, request) => creations.seed(askId, request),
   sealSeed: ({ creations, replicas }, askId, request) => {
     creations.sealSeed(askId, request)

@@ -7,6 +7,7 @@ import type { CallerRequest } from '../core/caller-requests.js'
  */
 const MAY_GO_ON: Readonly<Record<CallerRequest['kind'], boolean>> = {
   ensure: false,
+  createLog: false,
   seed: true,
   sealSeed: false,
   cancelSeed: false,

@@ -1,4 +1,4 @@
-import { type DatabaseRecord, finalName, type Placement, successorName } from '@dbcluster/protocol'
+import { type DatabaseRecord, finalName, isSharedLog, type Placement, successorName } from '@dbcluster/protocol'
 import { type CoreContext, Part } from '../context.js'
 import { Deadlines } from '../deadlines.js'
 import type { LocalReplica } from '../events.js'
@@ -33,6 +33,7 @@ export class Replicas extends Part implements LocalReplicas {
     removing: new Map(),
   }
   readonly #warm = new Set<string>()
+  readonly #logs = new Set<string>()
   /** The time at which each replica must be reconciled next. */
   readonly #deadlines = new Deadlines()
   /** Sleeping replicas that were not reconciled since the last {@link onChange}. */
@@ -51,8 +52,9 @@ export class Replicas extends Part implements LocalReplicas {
     for (const replica of withSurvivors(context, found)) this.#store(replica)
   }
 
+  /** The number of replicas, without those of shared logs. */
   get size(): number {
-    return this.#replicas.size
+    return this.#replicas.size - this.#logs.size
   }
 
   get warmCount(): number {
@@ -166,7 +168,14 @@ export class Replicas extends Part implements LocalReplicas {
     for (const { askId } of readers) this.context.answer(askId, { ok: true, proof: undefined })
     for (const { askId } of verifiers) this.context.answer(askId, { ok: true, ...UNKNOWN })
     this.#hosting.places.forget(name)
-    for (const index of [this.#replicas, this.#warm, this.#deadlines, this.#stale, ...Object.values(this.#phases)])
+    for (const index of [
+      this.#replicas,
+      this.#warm,
+      this.#logs,
+      this.#deadlines,
+      this.#stale,
+      ...Object.values(this.#phases),
+    ])
       index.delete(name)
   }
 
@@ -189,6 +198,7 @@ export class Replicas extends Part implements LocalReplicas {
     if (before !== undefined && before.phase !== replica.phase) this.#phases[before.phase].delete(name)
     this.#replicas.set(name, replica)
     this.#phases[replica.phase].set(name, replica)
+    if (before === undefined && isSharedLog(name)) this.#logs.add(name)
     if (role === 'warm') this.#warm.add(name)
     else this.#warm.delete(name)
   }

@@ -1,6 +1,7 @@
 import { inheritedOrigin, inheritedSources } from '@dbcluster/metadata'
-import { type Decree, finalName, lifeIdOf, type ReplicaAssignment } from '@dbcluster/protocol'
+import { type Decree, finalName, isSharedLog, lifeIdOf, type ReplicaAssignment } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
+import { mayHost } from '../../logs/log-hosts.js'
 import { highestVote, isVoid, voidDecree } from '../../network/consensus/proposal.js'
 import { isBootstrapped } from '../../upgrader.js'
 import { type Candidate, candidateOf, chooseNodes, totalCrowding } from '../placement/spread.js'
@@ -101,10 +102,14 @@ export const chooseMajority = (context: CoreContext, creation: CreationState): R
   const { offers, declined } = creation.round.tally
   const away = context.members.filter(
     ({ peerId }) =>
-      !offers.some((offer) => offer.peerId === peerId) && (declined.get(peerId) ?? 'stopping') === 'stopping',
+      mayHost(creation.name, peerId) &&
+      !offers.some((offer) => offer.peerId === peerId) &&
+      (declined.get(peerId) ?? 'stopping') === 'stopping',
   )
   const count = usableOffers(creation).length
-  const isEnough = count > replicationFactor / 2 && count + away.length >= replicationFactor
+  // A shared log stores the writes of other databases, so its quorum must be a majority of all their voters.
+  const stores = isSharedLog(creation.name) ? Math.floor(count / 2) + 1 : count
+  const isEnough = stores > replicationFactor / 2 && count + away.length >= replicationFactor
   return isEnough ? chooseReplicas(context, creation, count) : undefined
 }
 
@@ -118,7 +123,9 @@ export const wouldSpreadBetter = (
   const present = spreadOver(context, creation, offering)
   const possible = spreadOver(context, creation, [
     ...offering,
-    ...peerIds.map((peerId) => candidateOf(context, peerId, context.host)),
+    ...peerIds
+      .filter((peerId) => mayHost(creation.name, peerId))
+      .map((peerId) => candidateOf(context, peerId, context.host)),
   ])
   return present !== undefined && possible !== undefined && totalCrowding(possible) < totalCrowding(present)
 }

@@ -80,6 +80,10 @@ export const undecided = (name: string, cause: DbClusterError): DbClusterError =
     cause,
   })
 
+/** The error when `ensure` gets the name of a missing shared log. Only `createLog` knows its voters. */
+export const noSuchLog = (name: string): DbClusterError =>
+  new DbClusterError('DATABASE_NOT_FOUND', `the shared log ${name} does not exist`)
+
 /** The error when the caller has cancelled a creation from a file. */
 export const cancelled = (name: string): DbClusterError =>
   new DbClusterError('CANCELLED', `${name} was not made from the file: the caller cancelled that`)

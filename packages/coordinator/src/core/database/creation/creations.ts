@@ -1,11 +1,18 @@
 import { wantedReplicas } from '@dbcluster/metadata'
-import { type Accepted, DbClusterError, finalName, type NodeMessageOf } from '@dbcluster/protocol'
+import {
+  type Accepted,
+  DbClusterError,
+  finalName,
+  isSharedLog,
+  type NodeMessageOf,
+  sharedLogName,
+} from '@dbcluster/protocol'
 import { CARRIED_FIELDS, type CallerRequest, type CallerResult } from '../../caller-requests.js'
 import { type CoreContext, Part } from '../../context.js'
 import type { Leases } from '../../network/consensus/leases.js'
 import type { Health } from '../../network/health.js'
 import { Creation } from './creation.js'
-import { beingSeeded } from './creation-errors.js'
+import { beingSeeded, noSuchLog } from './creation-errors.js'
 import type { CreationRequester } from './creation-state.js'
 import type { FirstWakes } from './first-wakes.js'
 import { nextGeneration, otherSeeder } from './generations.js'
@@ -39,7 +46,7 @@ export class Creations extends Part {
   ensure(askId: string, { name, wake = true }: CallerRequest<'ensure'>): void {
     const record = this.context.usable(name)
     if (record !== undefined) return this.context.answer(askId, { ok: true, record, created: false })
-    const error = this.#refusal(name)
+    const error = isSharedLog(name) ? noSuchLog(name) : this.#refusal(name)
     if (error !== undefined) return this.context.answer(askId, { ok: false, error })
     const caller = { ...this.#callerOf(askId), wake }
     const creation = this.#join(name, caller)
@@ -49,6 +56,17 @@ export class Creations extends Part {
     if (!isOurs) this.context.send(coordinator, { type: 'DATABASE_CREATE_ASK', name, ...caller.wanted })
     creation.coordinator = coordinator
     creation.propose(!isOurs || this.#isAnotherAtWork(name))
+  }
+
+  /** Like `ensure`, for a shared log. Only its voters offer room, so this node needs no coordinator to place it. */
+  ensureLog(askId: string, voters: readonly string[]): void {
+    const name = sharedLogName(voters)
+    const record = this.context.usable(name)
+    if (record !== undefined) return this.context.answer(askId, { ok: true, record, created: false })
+    const error = this.#refusal(name)
+    if (error !== undefined) return this.context.answer(askId, { ok: false, error })
+    const wanted = { replicationFactor: voters.length, foreignKeys: false, onMajority: true } as const
+    this.#join(name, { ...this.#callerOf(askId), wanted })?.propose(this.#isAnotherAtWork(name))
   }
 
   /** Handles a request from a node that has chosen this one as coordinator. If no result comes, that node proposes by itself. */
