@@ -1,10 +1,10 @@
-import { execFileSync } from 'node:child_process'
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { afterAll, afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
 import { FileReader, type PrivateView, type ViewStep } from '../src/index.js'
 import { readerProgram } from './support/reader-program.js'
+import { signalViews } from './support/signal-views.js'
 import { WrittenFile } from './support/written-file.js'
 
 const program = readerProgram()
@@ -123,20 +123,13 @@ test.each([
   expect(await rows(view, SUM)).toEqual([[13]])
 })
 
-const signalProcesses = (signal: NodeJS.Signals): readonly number[] =>
-  execFileSync('ps', ['-o', 'pid=,args=', '--ppid', String(process.pid)], { encoding: 'utf8' })
-    .split('\n')
-    .filter((line) => line.includes(`${program} views`))
-    .map((line) => Number.parseInt(line, 10))
-    .filter((pid) => process.kill(pid, signal))
-
 test('a process that gets no processor outlasts the time limit of its job', async () => {
   const view = open()
   await rows(view)
-  const stopped = signalProcesses('SIGSTOP')
+  const stopped = signalViews(program, 'SIGSTOP')
   const late = run(view, [SUM], 50).catch(() => undefined)
   await Promise.race([late, pause(800)])
-  expect(signalProcesses('SIGCONT')).toEqual(expect.arrayContaining([...stopped]))
+  expect(signalViews(program, 'SIGCONT')).toEqual(expect.arrayContaining([...stopped]))
   await late
 })
 
@@ -154,7 +147,7 @@ test.each([
     })
     // The history is read just before the job goes to a process.
     const history = (): readonly ViewStep[] => {
-      signalProcesses(signal)
+      signalViews(program, signal)
       return []
     }
     const view = views.open({ path: written.file.path, foreignKeys: true, spillDirectory: spills(), history })

@@ -28,7 +28,7 @@ export class MarkedPages {
       throw new ViewFailure('moved', (error as Error).message)
     }
     try {
-      if (mark === undefined) this.#moveToPresent()
+      if (mark === undefined) this.moveToPresent()
       else if (!this.#holds(mark)) this.#findAgain(mark)
       else if (this.pages.moveTo(mark.log)) this.#mark = mark
       else throw moved()
@@ -60,19 +60,11 @@ export class MarkedPages {
   /** Moves the mark to the last commit. @throws ViewFailure `moved`, also if its log is gone */
   moveOn(): void {
     if (!this.pages.hasLog()) throw moved()
-    this.#moveToPresent()
+    this.moveToPresent()
   }
 
-  #holds({ stamp, log }: Mark): boolean {
-    return this.#stamp() === stamp && (log.frames === 0 || this.#logState().salts === log.salts)
-  }
-
-  #findAgain({ content }: Mark): void {
-    this.#moveToPresent()
-    if (this.mark.content !== content) throw new ViewFailure('outdated', 'a checkpoint has overwritten its pages')
-  }
-
-  #moveToPresent(): void {
+  /** The same, also for a file that never had a log. @throws ViewFailure `moved` */
+  moveToPresent(): void {
     const [known, stamp, log] = [this.#mark, this.#stamp(), this.#logState()]
     const isSameLog = log.salts === known?.log.salts && log.frames === known.log.frames
     if (isSameLog && stamp === known.stamp && log.commits === known.log.commits) return
@@ -80,6 +72,15 @@ export class MarkedPages {
     if (!this.pages.moveTo(log) || !this.pages.readPage(1, header)) throw moved()
     this.#mark = { stamp, log, content: `${log.commits} ${header.toString('base64')}` }
     if (!this.isIntact()) throw moved()
+  }
+
+  #holds({ stamp, log }: Mark): boolean {
+    return this.#stamp() === stamp && (log.frames === 0 || this.#logState().salts === log.salts)
+  }
+
+  #findAgain({ content }: Mark): void {
+    this.moveToPresent()
+    if (this.mark.content !== content) throw new ViewFailure('outdated', 'a checkpoint has overwritten its pages')
   }
 
   #stamp(): string {

@@ -64,9 +64,13 @@ export class PrivateFile implements SqliteFile {
     if (this.#inMemory.size * blockBytes > MEMORY_MAX_BYTES) this.#spillAll()
   }
 
-  /** SQLite writes bytes beyond the new end before it reads them again, so their blocks may stay. */
+  /** SQLite writes bytes beyond the new end before it reads them again, so their blocks may stay. An empty file frees them. */
   truncate(bytes: number): void {
     this.#bytes = bytes
+    if (bytes > 0) return
+    this.#inMemory.clear()
+    this.#spilled.clear()
+    this.close()
   }
 
   close(): void {

@@ -7,10 +7,8 @@ import type { Mark } from './marked-pages.js'
 import type { ViewResponse } from './messages.js'
 import type { ViewJob, ViewResult, ViewSource, ViewStep } from './types.js'
 import { ViewFailure } from './view-failure.js'
-import type { ViewProcess, ViewScheduler } from './view-scheduler.js'
+import { GRACE_MS, type ViewProcess, type ViewScheduler } from './view-scheduler.js'
 
-/** SQLite checks the time between its instructions, but a single one can take minutes. Its process is killed after this much more processor time. */
-const GRACE_MS = 500
 /** A job waits for a checkpoint in pauses of this length, so many times. */
 const MOVED = { pauseMs: 25, triesMax: 400 } as const
 

@@ -2,6 +2,8 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { DEFAULT_BUDGET_MS } from '../inline/budget.js'
 import { TurnBudget } from '../inline/turn-budget.js'
 import type { ReaderPoolInit } from '../process/process-pool.js'
+import { Commands } from './commands/commands.js'
+import type { CommandJob, CommandResult } from './commands/types.js'
 import { InlineViews } from './inline/inline-views.js'
 import { PooledView, type PrivateView, type PrivateViewInit, type ViewComponents } from './private-view.js'
 import { ViewScheduler } from './view-scheduler.js'
@@ -15,6 +17,7 @@ const POLL_MS = 10
 /** The private views of all files, and their agreement with the checkpoints that would end them. */
 export class PrivateViews {
   readonly #components: ViewComponents
+  readonly #commands: Commands
   readonly #open = new Map<PrivateView, { readonly path: string; readonly sinceMs: number }>()
   /** By path. Each resolves when its checkpoint is over. */
   readonly #checkpoints = new Map<string, Promise<void>>()
@@ -27,6 +30,7 @@ export class PrivateViews {
       inline: new InlineViews(init.budgetMs ?? DEFAULT_BUDGET_MS),
       turn,
     }
+    this.#commands = new Commands(this.#components.scheduler)
   }
 
   /** Opens a view. That costs nothing until its first job. The caller must close it. */
@@ -34,6 +38,14 @@ export class PrivateViews {
     const view: PrivateView = new PooledView(this.#components, init, () => this.#open.delete(view))
     this.#open.set(view, { path: init.path, sinceMs: performance.now() })
     return view
+  }
+
+  /**
+   * Runs a command of rqlite on a view of its own, and returns what it would change in the file.
+   * @throws ViewFailure unless rqlited would surely give the same; the reason of the signal
+   */
+  execute(job: CommandJob, signal?: AbortSignal): Promise<CommandResult> {
+    return this.#commands.run(job, signal)
   }
 
   /** A promise while a checkpoint of this file is about to happen. A view that must outlast other writes opens after it. */
@@ -75,6 +87,7 @@ export class PrivateViews {
   release(path: string): void {
     for (const [view, open] of this.#open) if (open.path === path) view.close()
     this.#components.inline.release(path)
+    this.#commands.release(path)
   }
 
   /** Closes all views, and ends all processes. */

@@ -1,10 +1,11 @@
 import { LruMap, type Watched } from '@dbcluster/base'
 import { OVERRUN_EXIT_CODE, systemHasMemory } from '../process/pool-process.js'
 import { loadModule } from '../wasm/instance.js'
+import { KeptConnections } from './commands/kept-connections.js'
 import { ViewConnection } from './engine/view-connection.js'
 import { ViewEngine } from './engine/view-engine.js'
 import { MarkedPages } from './marked-pages.js'
-import type { ViewMethods, ViewRequest, ViewResponse } from './messages.js'
+import type { Failed, ViewMethods, ViewResponse } from './messages.js'
 import { ViewFailure } from './view-failure.js'
 
 /** Views that stay open between their jobs. Those with writes cost more to build again, so the others cannot evict them. */
@@ -19,6 +20,7 @@ export const serveViews = (watched: Watched): ViewMethods => {
   const onEvict = (view: ViewConnection): void => view.close()
   const reading = new LruMap(OPEN_MAX.reading, { onEvict })
   const writing = new LruMap(OPEN_MAX.writing, { onEvict })
+  const commands = new KeptConnections(engine)
 
   const take = (id: string): ViewConnection | undefined => {
     const view = reading.peek(id) ?? writing.peek(id)
@@ -27,10 +29,27 @@ export const serveViews = (watched: Watched): ViewMethods => {
     return view
   }
 
-  const run = ({ id, job, build }: ViewRequest): ViewResponse => {
+  const guarded = <T>(work: () => T, close: () => void): (T | Failed) & { readonly hasGrown: boolean } => {
+    const respond = (): T | Failed => {
+      try {
+        return work()
+      } catch (error) {
+        // Any other error has left SQLite in the middle of a call.
+        if (!(error instanceof ViewFailure)) return process.exit(isOfSystem(error) ? 1 : OVERRUN_EXIT_CODE)
+        if (error.reason === 'memory' && !systemHasMemory()) return process.exit(1)
+        close()
+        return { type: 'failure', reason: error.reason, message: error.message, step: error.step }
+      } finally {
+        if (sqlite.hasOverflowed) process.exit(OVERRUN_EXIT_CODE)
+      }
+    }
+    return { ...watched(respond), hasGrown: sqlite.heap.length > HEAP_MAX_BYTES }
+  }
+
+  const run: ViewMethods['run'] = ({ id, job, build }) => {
     let marked: MarkedPages | undefined
     let view = take(id)
-    try {
+    const work = (): ViewResponse => {
       if (build !== undefined) {
         marked = new MarkedPages(build.source.path, build.mark)
         view = new ViewConnection(engine, marked, build.source)
@@ -40,21 +59,24 @@ export const serveViews = (watched: Watched): ViewMethods => {
       const open = view.hasWrites ? writing : reading
       open.set(id, view)
       return { type: 'result', result, mark: view.marked.mark, buildMs: view.buildMs }
-    } catch (error) {
-      // Any other error has left SQLite in the middle of a call.
-      if (!(error instanceof ViewFailure)) return process.exit(isOfSystem(error) ? 1 : OVERRUN_EXIT_CODE)
-      if (error.reason === 'memory' && !systemHasMemory()) return process.exit(1)
+    }
+    return guarded(work, () => {
       view?.close()
       marked?.pages.close()
-      return { type: 'failure', reason: error.reason, message: error.message, step: error.step }
-    } finally {
-      if (sqlite.hasOverflowed) process.exit(OVERRUN_EXIT_CODE)
-    }
+    })
   }
 
   return {
-    run: (request) => ({ ...watched(() => run(request)), hasGrown: sqlite.heap.length > HEAP_MAX_BYTES }),
-    close: (id) => take(id)?.close(),
+    run,
+    execute: (job) =>
+      guarded(
+        () => ({ type: 'result', result: commands.run(job) }) as const,
+        () => commands.close(job.file.path),
+      ),
+    close: (id) => {
+      take(id)?.close()
+      commands.close(id)
+    },
   }
 }
 

@@ -11,6 +11,8 @@ const VERY_SLOW_MS = 1_000
 const PIN_MS = 500
 /** A process ends after this time without a job, unless it is the only one. */
 const IDLE_MS = 60_000
+/** SQLite checks the time between its instructions, but a single one can take minutes. Its process is killed after this much more processor time. */
+export const GRACE_MS = 500
 
 /** A process that holds views. */
 export class ViewProcess extends PoolProcess<ViewMethods> {

@@ -12,6 +12,7 @@ type Called =
   | 'clear_bindings'
   | 'close_v2'
   | `create_${'function' | 'module' | 'window_function'}`
+  | 'db_handle'
   | 'declare_vtab'
   | 'errmsg'
   | 'exec'
@@ -28,7 +29,9 @@ type Called =
   | 'reset'
   | `result_${'blob' | 'double' | 'error' | 'int64' | 'text'}`
   | 'set_last_insert_rowid'
+  | 'status'
   | 'step'
+  | 'stmt_readonly'
   | 'stmt_status'
   | 'txn_state'
   | 'user_data'

@@ -6,6 +6,7 @@ const PAGE_BYTES = 64 * 1024
 /** The most is enough for the caches of all open files. */
 const MEMORY = { firstBytes: 16 * 1024 ** 2, mostBytes: 1024 ** 3 } as const
 const NOT_IMPLEMENTED = 52
+const STATUS_MEMORY_USED = 0
 /** The builds have this much stack, and do not check it. Their variables lie right below. */
 const STACK_BYTES = 512 * 1024
 const UNUSED_STACK = Buffer.alloc(32 * 1024)
@@ -60,6 +61,12 @@ export class SqliteInstance {
   /** Whether a deeply nested statement has reached the end of the stack. Nothing in the memory can be trusted then. */
   get hasOverflowed(): boolean {
     return UNUSED_STACK.compare(this.heap, this.#stackEnd, this.#stackEnd + UNUSED_STACK.length) !== 0
+  }
+
+  /** The bytes that SQLite has allocated. */
+  get usedBytes(): number {
+    this.c.sqlite3_status(STATUS_MEMORY_USED, this.out, this.out + 4, 0)
+    return this.pointerAt(this.out)
   }
 
   /** @throws RangeError if the memory cannot grow */

@@ -7,6 +7,8 @@ export interface Compiled {
   readonly statement: Pointer
   readonly columns: readonly string[]
   readonly types: readonly (string | null)[]
+  /** The text behind the statement. */
+  readonly rest: string
 }
 
 /** The values of unnamed parameters in SQLite's order, and those of named ones. Each name includes its prefix. */
@@ -22,13 +24,17 @@ export const execute = (sqlite: SqliteInstance, database: Pointer, sql: string):
 /** Compiles the first statement of a text. @returns undefined after an error, which the connection has */
 export const compile = (sqlite: SqliteInstance, database: Pointer, sql: string): Compiled | undefined => {
   const { c, out } = sqlite
-  if (sqlite.withCopy(sql, (text, bytes) => c.sqlite3_prepare_v2(database, text, bytes + 1, out, 0)) !== 0)
-    return undefined
+  const rest = sqlite.withCopy(sql, (text, bytes) =>
+    c.sqlite3_prepare_v2(database, text, bytes + 1, out, out + 4) === 0
+      ? sqlite.textAt(sqlite.pointerAt(out + 4))
+      : undefined,
+  )
+  if (rest === undefined) return undefined
   const statement = sqlite.pointerAt(out)
   const length = c.sqlite3_column_count(statement)
   const columns = Array.from({ length }, (_, at) => sqlite.textAt(c.sqlite3_column_name(statement, at)))
   const declared = columns.map((_, at) => c.sqlite3_column_decltype(statement, at))
-  return { statement, columns, types: declared.map((type) => (type === 0 ? null : sqlite.textAt(type))) }
+  return { statement, columns, types: declared.map((type) => (type === 0 ? null : sqlite.textAt(type))), rest }
 }
 
 /** Binds all parameters. A missing value is NULL. @returns SQLite's result code */

@@ -7,7 +7,7 @@ import { PrivateFile, type PrivateFileInit } from '../private-file.js'
 import type { ViewJob, ViewOutcome, ViewResult, ViewSource, ViewStep } from '../types.js'
 import { ViewFailure } from '../view-failure.js'
 import type { ViewEngine, ViewWork } from './view-engine.js'
-import { type Budget, SqliteError, ViewStatements } from './view-statements.js'
+import { type Budget, LACKS, SqliteError, ViewStatements } from './view-statements.js'
 
 const SETTINGS =
   'PRAGMA locking_mode=EXCLUSIVE; PRAGMA synchronous=OFF; PRAGMA temp_store=FILE; PRAGMA cache_size=-2000'
@@ -16,8 +16,6 @@ const GROWTH_MAX = { times: 4, bytes: 1024 ** 3 } as const
 const TEMPORARY_BLOCK_BYTES = 16 * 1024
 /** https://sqlite.org/rescode.html */
 const [NOMEM, CORRUPT, CORRUPT_INDEX, WRITE_TRANSACTION] = [7, 11, 779, 2]
-/** Errors that another SQLite may not have. */
-const LACKS = /\b(?:no such (?:module|function|tokenizer|table: (?:jsonb_|pragma_encoding))|unknown function)/
 const CALLS_CHANGES = /\bchanges\b["'`\]]?\s*[(/-]/i
 
 /** One private view in this process: a connection of SQLite to the pages of a file, and to those that it has written. */

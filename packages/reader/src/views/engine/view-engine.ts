@@ -22,6 +22,13 @@ export class ViewEngine extends Engine<ViewWork> {
 
   /** Opens the database of a view. */
   connect(file: SqliteFile, options: WriterOptions): Pointer {
+    const database = this.connectPlain(file, options)
+    this.#addFunctions(database)
+    return database
+  }
+
+  /** The same without the added functions. */
+  connectPlain(file: SqliteFile, options: WriterOptions): Pointer {
     const [{ sqlite }, database] = [this, this.open(file, options)]
     const { c } = sqlite
     this.checkEvery(database, CHECK_INSTRUCTIONS)
@@ -31,7 +38,6 @@ export class ViewEngine extends Engine<ViewWork> {
     for (const name of EXTRA_MODULES) setModule(name, 0)
     for (const name of STAND_IN_FUNCTIONS)
       sqlite.withCopy(name, (text) => c.sqlite3_overload_function(database, text, -1))
-    this.#addFunctions(database)
     return database
   }
 }

@@ -13,6 +13,8 @@ const KEPT_MAX_CHARS = 4_096
 const REUSABLE = /^(?:SELECT|INSERT|UPDATE|DELETE|REPLACE|WITH|VALUES)\b/i
 /** A build without UTF-16 ignores this PRAGMA. */
 const ENCODING = /^PRAGMA\W+(?:main\W+)?encoding\W*$/i
+/** Errors that another SQLite may not have. */
+export const LACKS = /\b(?:no such (?:module|function|tokenizer|table: (?:jsonb_|pragma_encoding))|unknown function)/
 
 /** The failure of a statement, with SQLite's extended result code. */
 export class SqliteError extends Error {
@@ -23,6 +25,8 @@ export class SqliteError extends Error {
     this.code = code
   }
 }
+
+type Columns = Omit<Compiled, 'rest'>
 
 /** What the results of a job may still have. */
 export interface Budget {
@@ -61,14 +65,14 @@ export class ViewStatements {
   }
 
   /** The same for a statement that the caller keeps. */
-  runCompiled(prepared: Compiled, step: ViewStep, budget: Budget): ViewRows {
+  runCompiled(prepared: Columns, step: ViewStep, budget: Budget): ViewRows {
     const [{ c }, database] = [this.#sqlite, this.#database]
     const { statement, columns, types } = prepared
     const earlierId = c.sqlite3_last_insert_rowid(database)
     if (step.reportsOwnId === true) c.sqlite3_set_last_insert_rowid(database, NO_ID)
     try {
       this.#check(bindArguments(this.#sqlite, statement, step))
-      const { rows, reals } = this.#collect(prepared, budget)
+      const { rows, reals } = collectRows(this.#sqlite, prepared, budget)
       const id = c.sqlite3_last_insert_rowid(database)
       const lastInsertId = step.reportsOwnId === true && id === NO_ID ? 0 : narrowed(id)
       return { columns, types, rows, reals, changes: c.sqlite3_changes(database), lastInsertId }
@@ -101,39 +105,8 @@ export class ViewStatements {
 
   #compile(sql: string): Compiled {
     const compiled = compile(this.#sqlite, this.#database, sql)
-    if (compiled === undefined) throw this.#error()
+    if (compiled === undefined) throw lastError(this.#sqlite, this.#database)
     return compiled
-  }
-
-  #collect({ statement, columns }: Compiled, budget: Budget): Pick<ViewRows, 'rows' | 'reals'> {
-    const { c } = this.#sqlite
-    const rows: SqlValue[][] = []
-    const reals: number[] = []
-    const valueAt = (_: string, at: number): SqlValue => {
-      const type = c.sqlite3_column_type(statement, at)
-      const bytes = type === TEXT || type === BLOB ? c.sqlite3_column_bytes(statement, at) : 0
-      budget.bytes -= bytes + 2
-      if (budget.bytes < 0) throw new ViewFailure('bytes', 'too many bytes')
-      if (type === INTEGER) return narrowed(c.sqlite3_column_int64(statement, at))
-      if (type === REAL) {
-        const real = c.sqlite3_column_double(statement, at)
-        if (isWhole(real)) reals.push(rows.length * columns.length + at)
-        return real
-      }
-      if (type !== TEXT && type !== BLOB) return null
-      const start = c.sqlite3_column_blob(statement, at)
-      const { heap } = this.#sqlite
-      return type === TEXT
-        ? heap.toString('utf8', start, start + bytes)
-        : new Uint8Array(heap.subarray(start, start + bytes))
-    }
-    for (let code = c.sqlite3_step(statement); code !== DONE; code = c.sqlite3_step(statement)) {
-      if (code !== ROW) this.#check(code)
-      budget.rows -= 1
-      if (budget.rows < 0) throw new ViewFailure('rows', 'too many rows')
-      rows.push(columns.map(valueAt))
-    }
-    return { rows, reals }
   }
 
   #finalize({ statement }: Compiled): void {
@@ -141,19 +114,53 @@ export class ViewStatements {
   }
 
   #check(code: number): void {
-    if (code !== 0) throw this.#error()
-  }
-
-  #error(): SqliteError {
-    const { c } = this.#sqlite
-    return new SqliteError(
-      this.#sqlite.textAt(c.sqlite3_errmsg(this.#database)),
-      c.sqlite3_extended_errcode(this.#database),
-    )
+    if (code !== 0) throw lastError(this.#sqlite, this.#database)
   }
 }
+
+/** Steps through all rows. @throws SqliteError; ViewFailure `rows`, `bytes` */
+export const collectRows = (
+  sqlite: SqliteInstance,
+  { statement, columns }: Columns,
+  budget: Budget,
+): Pick<ViewRows, 'rows' | 'reals'> => {
+  const { c } = sqlite
+  const rows: SqlValue[][] = []
+  const reals: number[] = []
+  const valueAt = (_: string, at: number): SqlValue => {
+    const type = c.sqlite3_column_type(statement, at)
+    const bytes = type === TEXT || type === BLOB ? c.sqlite3_column_bytes(statement, at) : 0
+    budget.bytes -= bytes + 2
+    if (budget.bytes < 0) throw new ViewFailure('bytes', 'too many bytes')
+    if (type === INTEGER) return narrowed(c.sqlite3_column_int64(statement, at))
+    if (type === REAL) {
+      const real = c.sqlite3_column_double(statement, at)
+      if (isWhole(real)) reals.push(rows.length * columns.length + at)
+      return real
+    }
+    if (type !== TEXT && type !== BLOB) return null
+    const start = c.sqlite3_column_blob(statement, at)
+    const { heap } = sqlite
+    return type === TEXT
+      ? heap.toString('utf8', start, start + bytes)
+      : new Uint8Array(heap.subarray(start, start + bytes))
+  }
+  for (let code = c.sqlite3_step(statement); code !== DONE; code = c.sqlite3_step(statement)) {
+    if (code !== ROW) throw lastError(sqlite, c.sqlite3_db_handle(statement))
+    budget.rows -= 1
+    if (budget.rows < 0) throw new ViewFailure('rows', 'too many rows')
+    rows.push(columns.map(valueAt))
+  }
+  return { rows, reals }
+}
+
+/** The error of a connection's last call. */
+export const lastError = (sqlite: SqliteInstance, database: Pointer): SqliteError =>
+  new SqliteError(sqlite.textAt(sqlite.c.sqlite3_errmsg(database)), sqlite.c.sqlite3_extended_errcode(database))
 
 /** A rowid that nobody chooses. */
 const NO_ID = -0x5dbc_1057_e24b_91a3n
 
-const narrowed = (value: bigint): number | bigint => (Number.isSafeInteger(Number(value)) ? Number(value) : value)
+/** An integer as a number, if that is exact. */
+export const narrowed = (value: bigint): number | bigint =>
+  Number.isSafeInteger(Number(value)) ? Number(value) : value

@@ -1,0 +1,53 @@
+import { LruMap } from '@dbcluster/base'
+import { ViewFailure } from '../view-failure.js'
+import { GRACE_MS, type ViewProcess, type ViewScheduler } from '../view-scheduler.js'
+import type { CommandJob, CommandResult } from './types.js'
+
+/** The files whose process is remembered. Any other one takes the first free process. */
+const HOMES_MAX = 4_096
+
+/** Sends commands to the processes of views: each to the one that has a connection to its file, unless that one is slow. */
+export class Commands {
+  readonly #scheduler: ViewScheduler
+  readonly #homes = new LruMap<ViewProcess>(HOMES_MAX)
+
+  constructor(scheduler: ViewScheduler) {
+    this.#scheduler = scheduler
+  }
+
+  /** Nothing is tried twice. @throws ViewFailure; the reason of the signal, if it is aborted before a process is free */
+  async run(job: CommandJob, signal?: AbortSignal): Promise<CommandResult> {
+    const [scheduler, { path, tenant }] = [this.#scheduler, job.file]
+    const process = await scheduler.acquire({ tenant, path, home: this.#homes.get(path), view: job })
+    let timer: NodeJS.Timeout | undefined
+    try {
+      signal?.throwIfAborted()
+      if (this.#homes.peek(path) !== process) this.release(path)
+      this.#homes.set(path, process)
+      const running = process.child.channel.request('execute', job)
+      process.child.channel.flush()
+      let isLate = false
+      timer = setTimeout(() => {
+        isLate = true
+        process.child.killUnless(running, GRACE_MS, () => scheduler.end(process)).catch(() => undefined)
+      }, job.limits.timeMs)
+      const response = await running
+      if (response === undefined) {
+        const { isOfStatement, what } = await process.ended
+        throw new ViewFailure(isLate ? 'timeout' : isOfStatement ? 'memory' : 'unavailable', `its process ${what}`)
+      }
+      if (response.hasGrown) scheduler.end(process)
+      if (response.type === 'failure') throw new ViewFailure(response.reason, response.message)
+      return response.result
+    } finally {
+      clearTimeout(timer)
+      scheduler.release(process)
+    }
+  }
+
+  /** Closes the connection to a file. It holds no lock, so nobody waits for that. */
+  release(path: string): void {
+    this.#homes.peek(path)?.child.channel.notify('close', path)
+    this.#homes.delete(path)
+  }
+}
