@@ -17,6 +17,9 @@ export const TEMPORARY: RqliteStatement = {
  */
 export const FORGET_ID: RqliteStatement = { sql: 'REPLACE INTO temp._dbcluster_insert VALUES (0)' }
 
+/** Resets `changes()` to 0. */
+export const FORGET_CHANGES: RqliteStatement = { sql: 'DELETE FROM temp._dbcluster_insert WHERE 0' }
+
 /** The table for each statement's row count and last rowid. It is WITHOUT ROWID, so inserting into it does not change `last_insert_rowid()`. */
 export const NOTES = 'temp._dbcluster_notes'
 

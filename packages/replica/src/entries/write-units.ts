@@ -10,7 +10,7 @@ import { EMPTY_POOL, firstCallOf, isRead, setClock } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import { noteOwnTime } from '../own-time.js'
 import { countsAfter, type StatementOutcome } from '../results.js'
-import { CLEAR_NOTES, countNoter, FORGET_ID, TEMPORARY } from './counts.js'
+import { CLEAR_NOTES, countNoter, FORGET_CHANGES, FORGET_ID, TEMPORARY } from './counts.js'
 import { CHANGED_MARKER, changed, changesOf, isWithoutEffect, raiseVersion } from './data-version.js'
 import { keepsCounts, storeKeys } from './key-table.js'
 import type { SentWrites } from './sent-writes.js'
@@ -101,7 +101,9 @@ export const writeUnits = (
     versionCheck !== undefined ||
     planned.some(({ plan, assert }) => plan.returning || (isRead(plan) && assert !== true))
   const note = planned.some(({ key }) => key !== undefined) ? countNoter(planned) : undefined
-  const startsAtZero = note !== undefined || planned.some(({ showsRowid }) => showsRowid)
+  // Only a batch may read the counts before it has written. It must not see those of another request.
+  const showsCounts = !transaction && planned.some((one) => isRead(one.plan) && readsLastCounts(one))
+  const startsAtZero = showsCounts || note !== undefined || planned.some(({ showsRowid }) => showsRowid)
   const needsTable = returnsRows || startsAtZero || planned.some((one) => mayKeepOldId(one) || one.check !== undefined)
   const statements: RqliteStatement[] = versionCheck === undefined ? [] : [versionCheck]
   // Create the temporary table that the helper statements use. This also prevents rqlite from treating the whole request as a read.
@@ -109,6 +111,7 @@ export const writeUnits = (
   if (note !== undefined) statements.push(...CLEAR_NOTES)
   // Reset the last rowid to 0, its value after a restart. No idempotency key or trigger then stores the rowid of an earlier request.
   if (startsAtZero) statements.push(FORGET_ID)
+  if (showsCounts) statements.push(FORGET_CHANGES)
   if (failures !== undefined) statements.push(failures.start)
   const push = (statement: RqliteStatement): number => statements.push(statement) - 1
   let clock = ''
