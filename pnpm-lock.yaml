@@ -1030,6 +1030,9 @@ importers:
       '@dbcluster/protocol':
         specifier: workspace:*
         version: link:../../protocol
+      '@dbcluster/query':
+        specifier: workspace:*
+        version: link:../../query
       '@dbcluster/reader':
         specifier: workspace:*
         version: link:../../reader

@@ -16,6 +16,7 @@ import {
   dropTableStatement,
   isRead,
   isSyntaxError,
+  type KnownSchema,
   planCreateTable,
   requireRead,
   type SqlPlanner,
@@ -61,6 +62,8 @@ export interface CheckedStatement extends Timed {
   readonly writtenSql?: string
   /** The write as the caller sent it, before the node rewrote it. The history shows this form. @default this statement */
   readonly given?: Pick<CheckedStatement, 'plan' | 'args'>
+  /** The schema under which the node has rewritten this write. */
+  readonly schema?: KnownSchema
   /** The error that is reported instead of running this statement. The other statements of the batch or trial still run. */
   readonly refusal?: DbClusterError
   /** How many random bytes the node generated in advance for the statement's rows. The statement fails if it needs more. */

@@ -1,12 +1,12 @@
 import { type Deadline, monotonicMs } from '@dbcluster/base'
 import { type Consistency, DbClusterError } from '@dbcluster/protocol'
-import { type ExecuteOptions, outcomeOf, type RqliteResult, type RqliteStatement } from '@dbcluster/rqlite'
+import { outcomeOf, type RqliteResult, type RqliteStatement } from '@dbcluster/rqlite'
 import { Changes } from './changes.js'
 import type { DatabaseComponents } from './components.js'
 import type { Notebook } from './entries/notebook.js'
-import type { SentWrites } from './entries/sent-writes.js'
 import { SizeWatch } from './entries/size-limit.js'
 import type { Layout } from './entries/write-units.js'
+import { rqlitedTarget, type WriteCall, type WriteTarget } from './executor/write-target.js'
 import { writeFailure } from './failures.js'
 import { Fence } from './fence.js'
 import { mayReadAsleep } from './integrity.js'
@@ -23,10 +23,8 @@ import type { CommitSlots } from './writes/commit-slots.js'
 import { WriteQueue } from './writes/write-queue.js'
 
 /** How a request with writes is sent. */
-export interface CommitOptions extends Pick<ExecuteOptions, 'transaction' | 'returnsRows' | 'proof'> {
+export interface CommitOptions extends Pick<WriteCall, 'transaction' | 'returnsRows' | 'proof' | 'writes'> {
   readonly deadline: Deadline
-  /** Describes the writes for the database's history. Absent for writes that are only tried and then rolled back. */
-  readonly writes?: SentWrites | undefined
   /** Given rqlited's results, returns true if the request left all data unchanged. @default true only after a rollback */
   readonly changesNothing?: (results: readonly RqliteResult[]) => boolean
 }
@@ -98,19 +96,20 @@ export class LocalDatabase {
     return this.#running
   }
 
-  /** The seal: a mark that keeps a database empty until an import replaces it. @throws DbClusterError `NOT_REPLICA` unless the replica runs */
-  get seal(): Seal {
-    return sealOf(this.#components.coordinator, this.name, this.requireRunning().hosted)
+  /** Where writes go now, if this node can take them. */
+  get target(): WriteTarget | undefined {
+    const { running } = this
+    return running && rqlitedTarget(running)
   }
 
-  /** Whether each write updates a checksum (the proof). A replica uses this checksum to detect that it has missed a write. */
-  get proves(): boolean {
-    return this.running?.hosted.proof !== undefined
+  /** The seal: a mark that keeps a database empty until an import replaces it. @throws DbClusterError `NOT_REPLICA` unless the replica runs */
+  get seal(): Seal {
+    return sealOf(this.#components.coordinator, this.name, this.requireTarget())
   }
 
   /** The form and the time of the next entry of the Raft log. */
   layout(): Layout {
-    return { proves: this.proves, nowMs: this.time.nowMs() }
+    return { proves: this.target?.proves === true, nowMs: this.time.nowMs() }
   }
 
   /** Whether rqlited is running, or a task started by {@link whileAsleep} still uses the file. */
@@ -125,11 +124,12 @@ export class LocalDatabase {
 
   /** Returns the running replica. @throws DbClusterError `NOT_REPLICA` if its rqlited does not run on this node */
   requireRunning(): RunningReplica {
-    const { running } = this
-    if (running !== undefined) return running
-    throw new DbClusterError('NOT_REPLICA', `this node holds no running replica of ${this.name}`, {
-      hint: 'ask a node that does: the status of the database lists them',
-    })
+    return this.running ?? notRunning(this.name)
+  }
+
+  /** Returns the {@link target}. @throws DbClusterError `NOT_REPLICA` if there is none */
+  requireTarget(): WriteTarget {
+    return this.target ?? notRunning(this.name)
   }
 
   /**
@@ -175,7 +175,7 @@ export class LocalDatabase {
       this.fence.check(record)
       this.fence.passing += 1
       try {
-        const results = await this.#send(replica, statements, options)
+        const results = await this.#send(rqlitedTarget(replica), statements, options)
         if (!isRolledBack(results, options)) await this.leases.afterCommit(replica, deadline)
         return results
       } catch (error) {
@@ -240,19 +240,19 @@ export class LocalDatabase {
   }
 
   async #send(
-    replica: RunningReplica,
+    target: WriteTarget,
     statements: readonly RqliteStatement[],
     options: CommitOptions,
   ): Promise<readonly RqliteResult[]> {
     const { deadline, transaction = false, returnsRows = false, writes, proof } = options
     const timeoutMs = Math.max(1, Math.ceil(deadline.leftMs()))
-    const call = { transaction, returnsRows, proof, forward: false, signal: deadline.signal, timeoutMs }
+    const call = { transaction, returnsRows, proof, writes, signal: deadline.signal, timeoutMs }
     let hasSucceeded = false
     this.changes.openWrites += 1
     try {
       const results = await (writes !== undefined && this.#components.keepsHistory
-        ? this.#notebook.send(statements, writes, (noted) => replica.client.execute(noted, call))
-        : replica.client.execute(statements, call))
+        ? this.#notebook.send(statements, writes, (noted) => target.execute(noted, call))
+        : target.execute(statements, call))
       hasSucceeded = true
       if (!isRolledBack(results, options) && options.changesNothing?.(results) !== true) this.changes.effects += 1
       return results
@@ -262,7 +262,6 @@ export class LocalDatabase {
       throw writeFailure(error, deadline, transaction)
     } finally {
       this.changes.openWrites -= 1
-      replica.renewFile()
       this.leases.policy.onWritten(hasSucceeded)
       this.changes.isUnsettled ||= !hasSucceeded
       this.changes.announce()
@@ -277,6 +276,12 @@ export class LocalDatabase {
     const lease = await this.leases.asleep(consistency)
     return lease === undefined || released.aborted ? undefined : { released, ...lease }
   }
+}
+
+const notRunning = (name: string): never => {
+  throw new DbClusterError('NOT_REPLICA', `this node holds no running replica of ${name}`, {
+    hint: 'ask a node that does: the status of the database lists them',
+  })
 }
 
 const isRolledBack = (results: readonly RqliteResult[], { transaction }: CommitOptions): boolean =>

@@ -120,7 +120,7 @@ export class Operations {
     const { planner, limits, reader, transfersDirectory } = this.#components
     const { clusterId, seed, foreignKeys } = record.decree
     const database = this.#databases.get(record.name)
-    database.requireRunning()
+    database.requireTarget()
     const dialect = this.#dialect
     return {
       planner: foreignKeys ? planner : plannerWithoutForeignKeys(planner),

@@ -54,6 +54,7 @@ export type { SchemaRow } from './determinism/schema-row.js'
 export { checkSchemaSize, explainSchemaSize } from './determinism/schema-size.js'
 export { usesTime } from './determinism/uses-time.js'
 export { MAY_BE_RANDOM, UUID_FUNCTIONS } from './determinism/volatile-names.js'
+export { reachedFrom, writeGraphOf } from './determinism/write-graph.js'
 export {
   type ConnectionPast,
   type DeterminismContext,
@@ -78,7 +79,7 @@ export { firstCallOf, hasPhrase } from './find-code.js'
 export { plannerWithoutForeignKeys } from './foreign-keys-off.js'
 export { FULL_TEXT_TABLES, mergeFullText } from './full-text.js'
 export { HIDDEN_TABLES, KEYS_TABLE, listsTables, PRAGMA_MARK_PREFIX, withoutHiddenTable } from './hidden-table.js'
-export { quoteIdentifier } from './identifier.js'
+export { asciiLower, quoteIdentifier } from './identifier.js'
 export { significantTokens, tokenAt, tokenize } from './lexer.js'
 export { isLongRewrite, type RewriteContext, rewriteForRqlited } from './long-rewrite.js'
 export { canonicalTables, isSystemTable, plannerWithin, schemaCheckOf, type TableKinds } from './narrow.js'

@@ -2,38 +2,17 @@ import { type DescribeOptions, describeEntry } from '@dbcluster/admin'
 import { Deadline } from '@dbcluster/base'
 import type { DataOperation, HistoryWrite, LogEntry } from '@dbcluster/protocol'
 import { checkStatements, LocalDatabases, Operations } from '@dbcluster/replica'
-import type { HostedReplica, RqliteParameter, RqliteStatement } from '@dbcluster/rqlite'
+import { type HostedReplica, type RqliteStatement, WriteRequest } from '@dbcluster/rqlite'
 import { dialectOfNetwork } from '../../src/server/planner-of-network.js'
 import { createWorld, readerWithViews, recordOf } from './world.js'
 
-const varint = (value: bigint): number[] =>
-  value < 128n ? [Number(value)] : [Number(value & 127n) | 128, ...varint(value >> 7n)]
-
-const field = (number: number, ...parts: readonly Uint8Array[]): Buffer => {
-  const bytes = Buffer.concat(parts)
-  return Buffer.concat([Buffer.from([number * 8 + 2, ...varint(BigInt(bytes.length))]), bytes])
-}
-
-const parameter = (value: RqliteParameter): Buffer => {
-  if (value === null) return field(2)
-  if (value instanceof Uint8Array) return parameter(Buffer.from(value).toString('hex'))
-  if (typeof value === 'string') return field(2, field(5, Buffer.from(value)))
-  if (typeof value === 'bigint' || Number.isInteger(value)) {
-    const integer = BigInt(value as number)
-    return field(2, Buffer.from([8, ...varint((integer << 1n) ^ (integer >> 63n))]))
-  }
-  const real = Float64Array.of(typeof value === 'number' ? value : value.$real)
-  return field(2, Buffer.from([17]), new Uint8Array(real.buffer))
-}
-
-/** The entry that rqlited makes of a request (`command/proto/command.proto`). */
-export const entryOf = (statements: readonly RqliteStatement[], isTransaction = false, index = 1): LogEntry => {
-  const encoded = statements.map(({ sql, params = [] }) =>
-    field(2, field(1, Buffer.from(sql)), ...params.map(parameter)),
-  )
-  const request = field(1, Buffer.from(isTransaction ? [8, 1] : []), Buffer.concat(encoded))
-  return { index, term: 1, appendedAtMs: 0, command: Buffer.concat([Buffer.from([8, 2]), field(2, request)]) }
-}
+/** The entry that rqlited makes of a request. */
+export const entryOf = (statements: readonly RqliteStatement[], transaction = false, index = 1): LogEntry => ({
+  index,
+  term: 1,
+  appendedAtMs: 0,
+  command: new WriteRequest(statements, { transaction }).encode(),
+})
 
 /** How a {@link notedDatabase} differs from the usual. */
 export interface NotedInit {

@@ -184,8 +184,9 @@ export class Rewriter {
       }
       if (statement.temporary && 'creates' in statement.temporary)
         checkTemporaryName(statement.temporary.creates, schema)
-      checkExpansion(statement.plan, withTriggers ?? schema)
-      const poolNeed = poolNeedOf(statement.plan, withTriggers ?? schema)
+      const met = withTriggers ?? schema
+      checkExpansion(statement.plan, met)
+      const poolNeed = poolNeedOf(statement.plan, met)
       if (poolNeed !== undefined) past = { ...past, changes: false }
       const hints = poolNeed !== undefined || mayDraw(statement.plan) ? this.#hintsOf(index) : undefined
       hints?.guess(this.#failures, drawing)
@@ -201,7 +202,7 @@ export class Rewriter {
       const plan = shown(made.plan)
       if (transaction) past = pastAfter(past, plan, schema)
       const setsRowid = surelyInserts(plan, schema)
-      const showsRowid = showsEarlierRowid(plan, withTriggers ?? schema)
+      const showsRowid = showsEarlierRowid(plan, met)
       const creates = plan.kind === 'ddl' && plan.verb.startsWith('CREATE')
       const loses = foreignKeys ? checkReferences(plan, schema) : undefined
       const isJudgedLater = loses !== undefined && transaction && this.#mayMend(index, schema)
@@ -233,6 +234,7 @@ export class Rewriter {
       if (sizeCheck !== undefined) after = [...(after ?? []), sizeCheck]
       const { args, randomBytes: drawnBytes } = made
       return Object.assign({}, statement, {
+        schema: met,
         plan: altered?.plan ?? plan,
         onCopy: altered?.onCopy,
         args,

@@ -99,7 +99,7 @@ export const runWithoutForeignKeys = async (
     positions: () => positions,
     outcomes: (all) => outcomesOf(statements, clocks, all.slice(BEFORE.length)),
   }
-  const proof = execution.database.proves ? { misses: `(${READ_VERSION})!=${version}` } : undefined
+  const proof = execution.database.layout().proves ? { misses: `(${READ_VERSION})!=${version}` } : undefined
   const results = await withForeignKeysOff(execution, sent, { writes, proof })
   return outcomesOf(statements, clocks, results)
 }

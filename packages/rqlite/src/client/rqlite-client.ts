@@ -1,9 +1,8 @@
-import { type Consistency, DbClusterError } from '@dbcluster/protocol'
+import type { Consistency, DbClusterError } from '@dbcluster/protocol'
 import type { RqliteCapabilities } from '../binary/capabilities.js'
 import { isNothingToSnapshot } from '../internals/error-texts.js'
 import type { RaftView } from '../internals/raft-view.js'
 import { raftViewOf, statementsBegunOf } from '../internals/raft-view.js'
-import { TAKE_WRITE_LOCK } from '../internals/write-lock.js'
 import { basicAuthorization, type ReplicaCredential } from '../security/replica-credential.js'
 import { decodeReply } from './decode-results.js'
 import { encodeStatements } from './encode-statements.js'
@@ -20,6 +19,7 @@ import type {
   RqliteStatement,
   SnapshotOptions,
 } from './types.js'
+import { complete, WriteRequest } from './write-request.js'
 
 export interface RqliteClientInit {
   /** On 127.0.0.1. */
@@ -144,24 +144,20 @@ export const createRqliteClient = (init: RqliteClientInit): RqliteClient => {
     },
     async execute(statements, options = {}) {
       if (statements.length === 0) return []
-      const endpoint = options.returnsRows === true ? '/db/request' : '/db/execute'
-      const isTransaction = options.transaction === true
+      const write = new WriteRequest(statements, options)
+      const endpoint = write.returnsRows ? '/db/request' : '/db/execute'
       // rqlited needs its parser only to find RETURNING. Early versions of 8 would parse each statement for that.
       const parse = statements.some(({ sql }) => /returning/i.test(sql)) ? '' : '&noparse'
-      const path = `${endpoint}?${AS_WRITTEN}${parse}${redirectUnless(options.forward)}&retries=0&timings${isTransaction ? '&transaction' : ''}`
-      const added = isTransaction ? [TAKE_WRITE_LOCK] : []
-      const request = { what: 'execute', writes: true, method: 'POST', path } as const
-      const body = encodeStatements([...added, ...statements])
-      const reported = await askResults({ ...request, body }, options, added.length)
+      const path = `${endpoint}?${AS_WRITTEN}${parse}${redirectUnless(options.forward)}&retries=0&timings${write.transaction ? '&transaction' : ''}`
+      const request = { method: 'POST', path, body: encodeStatements(write.statements), ...WriteRequest.KIND } as const
+      const reported = await askResults(request, options, write.added)
       const evidence = { statements, read: readAfter(options), directory: init.directory }
       const { results: all, fault } = await separateFaults(reported, evidence)
       if (fault !== undefined) init.onFault?.(fault)
       await refuseIfSealed(all, evidence.read, init.onSealed)
-      const results = all.slice(added.length)
       // The other replicas may have had the lock.
-      if (results.length === 0 && fault !== undefined) throw unknownOutcome(request, fault.message)
-      const failed = results.at(-1)?.error !== undefined
-      return isTransaction && failed ? results : complete(results, statements.length)
+      if (all.length <= write.added && fault !== undefined) throw unknownOutcome(request, fault.message)
+      return write.ownResults(all)
     },
     async status(options) {
       const path = '/status?key=store'
@@ -228,12 +224,3 @@ const redirectUnless = (forward: boolean | undefined): string => (forward === tr
 /** Older binaries take `linearizable` for `weak` and say nothing; `strong` is the next consistency that keeps the promise. */
 const consistencyFor = (capabilities: RqliteCapabilities, level: Consistency): Consistency =>
   level === 'linearizable' && !capabilities.linearizable ? 'strong' : level
-
-/** rqlite leaves out the result of an empty statement; then results can't be told apart any more. */
-const complete = (results: readonly RqliteResult[], expected: number): readonly RqliteResult[] => {
-  if (results.length === expected) return results
-  throw new DbClusterError('INTERNAL', `rqlited gave ${results.length} results for ${expected} statements`, {
-    hint: 'a statement was empty, or several statements stood in one text',
-    details: { outcome: 'unknown' },
-  })
-}

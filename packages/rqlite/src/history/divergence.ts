@@ -14,7 +14,7 @@ const TABLE = '_dbcluster_diverged'
 export const checkedCommands = ({ index, command, dataVersion }: ReplayEntry): readonly Uint8Array[] => {
   if (dataVersion === undefined) return [command]
   const stop = `SELECT json_extract('{}', application_id) FROM pragma_application_id WHERE application_id = ${dataVersion}`
-  return [command, encodeCommand(`${stop};CREATE TABLE ${TABLE}("${index}")`)]
+  return [command, encodeCommand([{ sql: `${stop};CREATE TABLE ${TABLE}("${index}")` }])]
 }
 
 /** @throws DbClusterError `BACKUP_DAMAGED` if a check has found another version */

@@ -1,13 +1,21 @@
-/** Reads the commands in rqlite's Raft log (`command/proto/command.proto`). Versions 8 to 10 number these fields alike. */
+/** Reads and writes the commands in rqlite's Raft log (`command/proto/command.proto`). Versions 8 to 10 number these fields alike. */
 import { gunzipSync } from 'node:zlib'
 import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire'
-import { DbClusterError, normalizeInteger, type SqlArgs, type SqlValue } from '@dbcluster/protocol'
+import {
+  DbClusterError,
+  isWhole,
+  normalizeInteger,
+  type SqlArgs,
+  type SqlArgument,
+  type SqlValue,
+} from '@dbcluster/protocol'
 import { TAKE_WRITE_LOCK } from './write-lock.js'
 
 const COMMAND = { type: 1, subCommand: 2, compressed: 3 } as const
 const TYPE = { query: 1, execute: 2, noop: 3, executeQuery: 6 } as const
 /** `ExecuteRequest` and `ExecuteQueryRequest` both begin with a `Request`. */
-const SUB_COMMAND = { request: 1 } as const
+const SUB_COMMAND = { request: 1, timings: 2, level: 3 } as const
+const LEVEL_WEAK = 1
 const REQUEST = { transaction: 1, statements: 2 } as const
 const STATEMENT = { sql: 1, parameters: 2 } as const
 const PARAMETER = { integer: 1, real: 2, boolean: 3, blob: 4, text: 5, name: 6 } as const
@@ -70,12 +78,38 @@ export const mayWrite = (command: Uint8Array): boolean => {
   return type !== TYPE.query && type !== TYPE.noop
 }
 
-/** The command that runs one text on the writing connection, outside of a transaction. */
-export const encodeCommand = (sql: string): Uint8Array => {
-  const writer = new BinaryWriter().tag(COMMAND.type, WireType.Varint).int32(TYPE.execute)
-  for (const field of [COMMAND.subCommand, SUB_COMMAND.request, REQUEST.statements])
-    writer.tag(field, WireType.LengthDelimited).fork()
-  return writer.tag(STATEMENT.sql, WireType.LengthDelimited).string(sql).join().join().join().finish()
+/** A value as `RqliteClient` sends it: bytes become a text of hexadecimal digits. */
+const writeParameter = (writer: BinaryWriter, value: SqlArgument): void => {
+  if (value === null) return
+  if (value instanceof Uint8Array)
+    writeParameter(writer, Buffer.from(value.buffer, value.byteOffset, value.length).toString('hex'))
+  else if (typeof value === 'string') writer.tag(PARAMETER.text, WireType.LengthDelimited).bytes(Buffer.from(value))
+  else if (typeof value === 'bigint' || isWhole(value)) writer.tag(PARAMETER.integer, WireType.Varint).sint64(value)
+  else writer.tag(PARAMETER.real, WireType.Bit64).double(typeof value === 'number' ? value : value.$real)
+}
+
+/** The command that rqlited makes of a request of `RqliteClient`, unless it compresses it. It runs on the writing connection. */
+export const encodeCommand = (
+  statements: readonly { readonly sql: string; readonly params?: readonly SqlArgument[] }[],
+  { transaction = false, returnsRows = false } = {},
+): Uint8Array => {
+  const writer = new BinaryWriter()
+  const begin = (field: number): BinaryWriter => writer.tag(field, WireType.LengthDelimited).fork()
+  writer.tag(COMMAND.type, WireType.Varint).int32(returnsRows ? TYPE.executeQuery : TYPE.execute)
+  begin(COMMAND.subCommand)
+  begin(SUB_COMMAND.request)
+  if (transaction) writer.tag(REQUEST.transaction, WireType.Varint).bool(true)
+  for (const { sql, params = [] } of statements) {
+    begin(REQUEST.statements).tag(STATEMENT.sql, WireType.LengthDelimited).bytes(Buffer.from(sql))
+    for (const value of params) {
+      writeParameter(begin(STATEMENT.parameters), value)
+      writer.join()
+    }
+    writer.join()
+  }
+  writer.join().tag(SUB_COMMAND.timings, WireType.Varint).bool(true)
+  if (returnsRows) writer.tag(SUB_COMMAND.level, WireType.Varint).int32(LEVEL_WEAK)
+  return writer.join().finish()
 }
 
 const EMPTY: Buffer = Buffer.alloc(0)

@@ -12,7 +12,7 @@ const ERROR_DIGITS = 19
  * Whether a write may compute other last digits on a SQLite before 3.47. Those versions convert decimals in the processor's extended
  * precision, and misread about one in 4,000, such as `29.849831`. No rewrite helps where that happens to a text.
  */
-export const convertsDecimals = ({ sql, verb }: StatementPlan, args: SqlArgs = []): boolean =>
+export const convertsDecimals = ({ sql, verb }: Pick<StatementPlan, 'sql' | 'verb'>, args: SqlArgs = []): boolean =>
   CONVERTS.test(sql) ||
   (verb !== 'UPDATE' && verb !== 'DELETE' && /\bselect\b/i.test(sql)) ||
   [sql, ...Object.values(args)].some((text) => typeof text === 'string' && hasDoubtfulDecimal(text))

@@ -1,8 +1,9 @@
 import { monotonicMs } from '@dbcluster/base'
 import type { SqlValue } from '@dbcluster/protocol'
-import { convertsDecimals, hasPhrase, isOlder, isRead, type StatementPlan, VIEW_ENGINE } from '@dbcluster/sql'
+import { convertsDecimals, isRead, VIEW_ENGINE } from '@dbcluster/sql'
 import type { CheckedStatement } from '../../check-statements.js'
 import type { Execution } from '../../execution.js'
+import { hasOtherDecimals, hasQuery } from '../../executor/other-sqlite.js'
 import { knownSchema } from '../../lookups/known-schema.js'
 import type { Rewriter } from '../../rewrite/rewriter.js'
 import type { Viewed } from '../transaction-view.js'
@@ -29,7 +30,7 @@ export class ViewTrust {
     this.#isLost ||= viewed.isEstimate && writes.length > 0
     this.#doubtsDigits ||=
       writes.length > 0 &&
-      isOlder(dialect.engine().version, '3.47.0') &&
+      hasOtherDecimals(dialect.engine().version) &&
       writes.some(({ given }) => given !== undefined && convertsDecimals(given.plan, given.args))
     this.#doubtsRows ||=
       writes.some(({ given, plan }) => hasQuery(given?.plan ?? plan)) &&
@@ -46,11 +47,6 @@ export class ViewTrust {
     )
   }
 }
-
-/** Whether a write takes its rows or values from a query. CREATE VIEW and CREATE TRIGGER do not count, because they only store their queries. */
-const hasQuery = ({ kind, verb, sql }: StatementPlan): boolean =>
-  (kind === 'write' || verb === 'CREATE TABLE') &&
-  (hasPhrase(sql, 'SELECT') || hasPhrase(sql, 'LIMIT') || (verb === 'UPDATE' && hasPhrase(sql, 'FROM')))
 
 const showsFraction = ({ outcomes }: Viewed): boolean =>
   outcomes.some((outcome) => 'result' in outcome && outcome.result.rows?.some((row) => row.some(isFraction)))
