@@ -1,6 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, truncateSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { checksumOfPages, type PageSums, sumPagesNow } from '@dbcluster/base'
 import { afterAll, expect, test } from '@jest/globals'
 import { copySmallFile } from '../src/backups/copy-small-file.js'
 
@@ -23,7 +24,7 @@ test.each([
   [false, Buffer.from(CONTENT).fill(1, 18, 20).fill(0, 68, 72)],
 ])('only an image keeps the WAL mode and the data version (image: %s)', async (asImage, wanted) => {
   const { path, to } = newFile()
-  expect(await copySmallFile(path, { to, asImage })).toBe(true)
+  expect(await copySmallFile({ path }, { to, asImage })).toBe(true)
   expect([readFileSync(to).equals(wanted), readFileSync(path).equals(CONTENT)]).toEqual([true, true])
 })
 
@@ -36,5 +37,13 @@ test.each<[string, (path: string) => void]>([
 ])('a file that %s leaves no copy', async (_, change) => {
   const { path, to } = newFile()
   change(path)
-  expect([await copySmallFile(path, { to }), existsSync(to)]).toEqual([false, false])
+  expect([await copySmallFile({ path }, { to }), existsSync(to)]).toEqual([false, false])
+})
+
+test("a sleeper's file leaves a copy only if it matches its checksum", async () => {
+  const { path, to } = newFile()
+  const checksum = checksumOfPages(sumPagesNow(path) as PageSums)
+  expect(await copySmallFile({ path, checksum }, { to })).toBe(true)
+  writeFileSync(path, CONTENT.with(3_000, 3))
+  expect([await copySmallFile({ path, checksum }, { to }), existsSync(to)]).toEqual([false, false])
 })

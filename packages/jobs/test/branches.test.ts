@@ -61,7 +61,7 @@ const begin = (init: WorldInit = {}): void => {
     },
     ownReplica: () => ({ awakeBecause: undefined, leaderless: false, stopped: STOPPED }),
   })
-  Object.assign(replicas, { file: () => sleeper.replica.file, stopRecord: async () => STOPPED })
+  Object.assign(replicas, { file: () => sleeper.replica.file })
   for (const name of world.records.keys()) gates.close(name)
 }
 

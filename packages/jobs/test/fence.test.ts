@@ -75,7 +75,7 @@ const begin = async (init: WorldInit = {}): Promise<void> => {
   const ownReplica = (name: string) => ({ leaderless: false, ...(name === 'app_pr' && { stopped: STOPPED }) })
   Object.assign(coordinator, { ask: intercepted, ownReplica })
   const file = (name: string): string => (name === 'app_pr' ? branch : shop).replica.file
-  Object.assign(replicas, { file, stopRecord: async () => STOPPED })
+  Object.assign(replicas, { file })
   gates.close('app_pr')
   await world.result(INSERT)
   const { version } = await world.result<OperationResults['schema']>({

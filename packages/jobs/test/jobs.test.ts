@@ -110,7 +110,7 @@ const startNode = (kind: JobKind, init: WorldInit = {}) => {
     },
     ownReplica: () => ({ awakeBecause: undefined, leaderless: false, stopped: STOPPED }),
   })
-  Object.assign(replicas, { file: () => file, stopRecord: async () => STOPPED })
+  Object.assign(replicas, { file: () => file })
   for (const name of world.records.keys()) gates.close(name)
 
   /** Sends the request, and follows the job to its end. */

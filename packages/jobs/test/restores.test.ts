@@ -166,7 +166,7 @@ test('a database is replaced by its own past only with a time or a backup', asyn
     ask: async (request: CallerRequest) => (request.kind === 'proveAsleep' ? { proof: stopped } : ask(request)),
     ownReplica: () => ({ leaderless: false, stopped }),
   })
-  Object.assign(replicas, { file: () => file, stopRecord: async () => stopped })
+  Object.assign(replicas, { file: () => file })
   gates.close('app_users')
   const operation = { op: 'restore', database: 'users', as: 'users', replace: true } as const
   await expect(world.result(operation)).rejects.toMatchObject({

@@ -89,7 +89,6 @@ const startNode = (peerId: string): Node => {
     replicas: {
       ...components.replicas,
       file: (name) => replicas.get(name)?.path ?? '',
-      stopRecord: async (name) => stopOf(name),
     },
   })
   return { records, replicas, service, isUp: true }

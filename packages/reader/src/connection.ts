@@ -5,6 +5,7 @@ import type { JsonRows } from '@dbcluster/protocol'
 import { DatabaseSync, type DatabaseSyncInstance, type StatementSyncInstance } from '@photostructure/sqlite'
 import { type ExactStatement, ExactStatements, keyOf } from './exact-statements.js'
 import { ReadFailure } from './read-failure.js'
+import { isSleeping, stampOf, verifyNow } from './sleeping-files.js'
 import type { DatabaseFile, ReadStatement, ResultLimits } from './types.js'
 import { boundArguments } from './values.js'
 
@@ -26,6 +27,8 @@ export class Connection {
   readonly file: DatabaseFile
   readonly #database: DatabaseSyncInstance
   readonly #inode: number
+  /** Of a file with a checksum, from before it was verified. */
+  readonly #stamp: string | undefined
   readonly #valueMaxBytes: number
   readonly #version: StatementSyncInstance
   readonly #begin: StatementSyncInstance
@@ -38,11 +41,16 @@ export class Connection {
 
   /**
    * Opens the file. Its rqlited must have answered a query before: until then it may still replace the file.
+   * A file with a checksum is read whole first. `FileReader.verify` does that for a large one without blocking.
    * @param valueMaxBytes values and results beyond this fail with `bytes`
-   * @throws ReadFailure `moved` when the file is not there, or not the file that rqlited writes
+   * @throws ReadFailure `moved` when the file is not there, or not the file that rqlited writes; `damaged`
    */
   constructor(file: DatabaseFile, valueMaxBytes: number) {
     this.file = file
+    if (isSleeping(file)) {
+      this.#stamp = stampOf(file.path).stamp
+      verifyNow(file)
+    }
     this.#inode = inodeOf(file.path)
     this.#valueMaxBytes = valueMaxBytes
     this.#database = open(file, valueMaxBytes)
@@ -63,10 +71,11 @@ export class Connection {
     }
   }
 
-  /** Whether the path still leads to the file that is open. rqlited replaces it when it installs a snapshot. */
+  /** Whether the path still leads to the file that is open. rqlited replaces it when it installs a snapshot. A verified file must be unchanged. */
   isCurrent(): boolean {
     try {
-      return inodeOf(this.file.path) === this.#inode
+      const { path } = this.file
+      return this.#stamp === undefined ? inodeOf(path) === this.#inode : stampOf(path).stamp === this.#stamp
     } catch {
       return false
     }

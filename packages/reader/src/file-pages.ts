@@ -2,8 +2,11 @@ import { closeSync, existsSync, fstatSync, openSync, readSync, statSync } from '
 import {
   addFrames,
   DATABASE_HEADER,
+  isUnreadable,
   JOURNAL_MODE,
+  type PageSums,
   pageBytesOf,
+  pageChecksum,
   readFrame,
   readFramePage,
   readWalIndex,
@@ -11,6 +14,7 @@ import {
   type WalIndex,
 } from '@dbcluster/base'
 import { ReadFailure } from './read-failure.js'
+import { mismatch } from './sleeping-files.js'
 
 /** The part of a write-ahead log that belongs to one state of its database. */
 export type LogState = Pick<WalIndex, 'commits' | 'frames' | 'pages' | 'salts'>
@@ -21,6 +25,7 @@ const NO_LOG: WalIndex = { commits: 0, frames: 0, pages: 0, salts: '', copied: 0
  * The pages of a database at one commit, while rqlited goes on writing. All connections in WebAssembly read through it.
  * It takes no lock. Commits only append to the write-ahead log, but a checkpoint may overwrite the pages. So what was read counts only
  * after a check: {@link isIntact} for one synchronous read, and that of `MarkedPages` for a view.
+ * The file of a sleeper does not change. Each page is compared with its checksum instead.
  *
  * The process must keep no native connection to the file open: closing a descriptor would drop its locks.
  */
@@ -32,7 +37,10 @@ export class FilePages {
   bytes = 0
   /** Grows with each move to another state. SQLite then drops its cached pages. */
   version = 0
+  /** Whether a page of a sleeper has not matched its checksum. */
+  isDamaged = false
   readonly #path: string
+  readonly #sums: PageSums | undefined
   readonly #checksFrames: boolean
   readonly #descriptors: number[] = []
   readonly #main: number
@@ -45,16 +53,20 @@ export class FilePages {
   /**
    * It has no pages before {@link refresh} or {@link moveTo}.
    * @param checksFrames whether each frame is compared with the index. A long job then ends as soon as the log starts over
-   * @throws ReadFailure `moved` if the file is missing or empty
+   * @param sums of a sleeper's file
+   * @throws ReadFailure `moved` if the file is missing or empty; `damaged` if that of a sleeper is missing, cut or grown
    */
-  constructor(path: string, checksFrames = false) {
+  constructor(path: string, checksFrames = false, sums?: PageSums) {
+    this.#sums = sums
     this.#checksFrames = checksFrames
     this.#path = path
     try {
       this.#main = this.#open(path)
-      this.#inode = fstatSync(this.#main).ino
-      if (existsSync(`${path}-wal`)) this.#files = { log: this.#open(`${path}-wal`), index: this.#open(`${path}-shm`) }
-      this.pageBytes = pageBytesOf(this.mainHeader())
+      const { ino, size } = fstatSync(this.#main)
+      this.#inode = ino
+      if (sums !== undefined && size !== sums.sums.length * sums.pageBytes) throw mismatch(path)
+      if (this.#findsLog()) this.#files = { log: this.#open(`${path}-wal`), index: this.#open(`${path}-shm`) }
+      this.pageBytes = sums?.pageBytes ?? pageBytesOf(this.mainHeader())
       if (this.pageBytes === 0) throw new ReadFailure('moved', `rqlited has replaced ${path}, or is about to`)
     } catch (error) {
       this.close()
@@ -74,7 +86,7 @@ export class FilePages {
 
   /** The last commit. @returns undefined while SQLite rebuilds the index, and after a log has appeared or gone */
   lastCommit(): WalIndex | undefined {
-    if (this.#files === undefined) return existsSync(`${this.#path}-wal`) ? undefined : NO_LOG
+    if (this.#files === undefined) return this.#findsLog() ? undefined : NO_LOG
     const state = readWalIndex(this.#files.index)
     // The last connection that closes deletes the log, but only after it has copied all frames.
     return state?.copied === state?.frames && !this.hasLog() ? undefined : state
@@ -98,17 +110,18 @@ export class FilePages {
       this.#wal = { descriptor: this.#files.log, pageBytes, salts }
       if (!addFrames(this.#files.index, { from, to: frames }, this.#frames)) return false
     }
-    this.bytes = frames === 0 ? fstatSync(this.#main).size : state.pages * pageBytes
+    const pages = frames === 0 ? this.#sums?.sums.length : state.pages
+    this.bytes = pages === undefined ? fstatSync(this.#main).size : pages * pageBytes
     if (!this.readPage(1, this.header)) return false
     this.version += 1
     showAsVersion(this.header, this.version)
     return true
   }
 
-  /** Whether no checkpoint has overwritten a page since the last refresh. */
+  /** Whether no page was damaged, and no checkpoint has overwritten one since the last refresh. */
   isIntact(): boolean {
     const state = this.lastCommit()
-    return state?.salts === this.#state.salts && state.copying <= this.#state.frames
+    return !this.isDamaged && state?.salts === this.#state.salts && state.copying <= this.#state.frames
   }
 
   /** Fills `target` for SQLite: with a part of the header, or from the beginning of a page. @returns as {@link readPage} does */
@@ -119,9 +132,10 @@ export class FilePages {
     return true
   }
 
-  /** Fills `target` with a page as it is stored, or with its beginning. Pages count from 1. @returns false if its frame is gone */
+  /** Fills `target` with a page as it is stored, or with its beginning. Pages count from 1. @returns false if its frame is gone, or it is damaged */
   readPage(page: number, target: Uint8Array): boolean {
     const frame = this.#frames.get(page)
+    if (frame === undefined && this.#sums !== undefined) return this.#readVerified(page, target, this.#sums)
     if (frame === undefined || this.#wal === undefined) return this.#readMain(target, (page - 1) * this.pageBytes)
     if (!this.#checksFrames) return readFramePage(this.#wal, frame, target)
     const found = readFrame(this.#wal, frame, target)
@@ -149,6 +163,23 @@ export class FilePages {
     for (const descriptor of this.#descriptors.splice(0)) closeSync(descriptor)
   }
 
+  #findsLog(): boolean {
+    return this.#sums === undefined && existsSync(`${this.#path}-wal`)
+  }
+
+  #readVerified(page: number, target: Uint8Array, { sums, pageBytes }: PageSums): boolean {
+    const whole = target.length === pageBytes ? target : Buffer.allocUnsafe(pageBytes)
+    try {
+      this.#readMain(whole, (page - 1) * pageBytes)
+      this.isDamaged ||= pageChecksum(page, whole) !== sums[page - 1]
+    } catch (error) {
+      if (!isUnreadable(error)) throw error
+      this.isDamaged = true
+    }
+    if (whole !== target) target.set(whole.subarray(0, target.length))
+    return !this.isDamaged
+  }
+
   /** Bytes beyond the end of the file are zeros, as in the native SQLite. */
   #readMain(target: Uint8Array, at: number): true {
     const length = readSync(this.#main, target, 0, target.length, at)
@@ -162,6 +193,7 @@ export class FilePages {
       this.#descriptors.push(descriptor)
       return descriptor
     } catch (error) {
+      if (this.#sums !== undefined && isUnreadable(error)) throw mismatch(path)
       throw new ReadFailure('moved', `${path} cannot be opened: ${(error as NodeJS.ErrnoException).code}`)
     }
   }

@@ -10,14 +10,19 @@ import { TurnBudget } from './inline/turn-budget.js'
 import { PageChecks } from './page-checks.js'
 import type { ReaderPoolInit } from './process/process-pool.js'
 import { ReadScheduler } from './process/read-scheduler.js'
-import { ReadFailure } from './read-failure.js'
+import { isDamage, ReadFailure } from './read-failure.js'
 import type { RewriteJob, RewriteOutcome } from './rewrite-job.js'
+import { isSleeping, mismatch, type SleepingFile, stampOf } from './sleeping-files.js'
 import type { Times } from './times.js'
 import type { Abortable, DatabaseFile, ReadJob, ReadOutcome, ReadStatement, ReadsJob } from './types.js'
 import { PrivateViews } from './views/private-views.js'
 
 /** Of a table of the node that is read in this process. */
 const HIDDEN_LIMITS = { rowsMax: 1_000, bytesMax: 256 * 1024 } as const
+/** A reader process verifies a sleeper's file up to this size when it opens it, in a few milliseconds. It could be killed during a longer pass. */
+const VERIFIED_AT_OPEN_MAX_BYTES = 4 * 1024 * 1024
+
+type MovedJob = Pick<ReadJob, 'file' | 'schema'> & { readonly admits?: ReadsJob['statements'] | undefined }
 
 /** Reads files that rqlited writes. A read begins in this process, and moves to a reader process if it takes long. */
 export class FileReader {
@@ -29,6 +34,7 @@ export class FileReader {
   readonly #turn = new TurnBudget()
   readonly #pages = new PageChecks()
   readonly #scheduler: ReadScheduler
+  readonly #damageListeners = new Set<(file: SleepingFile) => void>()
 
   constructor(init: ReaderPoolInit) {
     this.#budgetMs = init.budgetMs ?? DEFAULT_BUDGET_MS
@@ -45,16 +51,16 @@ export class FileReader {
     return this.#turn.hasTime ? this.#readOne(this.#forWriter(job), times, format) : 'busy'
   }
 
-  /** @throws ReadFailure `sqlite`, `rows`, `bytes`, `unsupported`, `moved`; the reason of the caller's signal when it is aborted */
+  /** @throws ReadFailure `sqlite`, `rows`, `bytes`, `unsupported`, `moved`, `damaged`; the reason of the caller's signal when it is aborted */
   read(given: ReadJob, caller: Abortable, times?: Times): Promise<JsonRows> {
     const job = this.#forWriter(given)
-    if (job.file.isReadOnce === true) return this.#scheduler.read(job, caller.signal, times)
+    const read = (file: DatabaseFile): Promise<JsonRows> => this.#scheduler.read({ ...job, file }, caller.signal, times)
+    if (job.file.isReadOnce === true) return this.#move(job, caller, read)
     return this.#turn.run(job.file.path, async () => {
       const rows = this.#readOne(job, times)
+      if (rows === 'damaged') throw mismatch(job.file.path)
       if (typeof rows !== 'string') return rows
-      const result = await this.#scheduler.read(job, caller.signal, times)
-      if (rows === 'new') void this.#admit(job.file, [job.statement])
-      return result
+      return this.#move({ admits: rows === 'new' ? [job.statement] : undefined, ...job }, caller, read)
     })
   }
 
@@ -66,11 +72,41 @@ export class FileReader {
     const job = this.#needsRealTexts ? given : { ...given, statements: given.statements.map(withOwnTexts) }
     return this.#turn.run(job.file.path, async () => {
       const results = this.#readHere({ budgetMs: this.#budgetMs, times, ...job })
+      if (results === 'damaged') throw mismatch(job.file.path)
       if (typeof results !== 'string') return results
-      const outcomes = await this.#scheduler.read(job, caller.signal, times)
-      if (results === 'new') void this.#admit(job.file, job.statements)
-      return outcomes
+      return this.#move({ admits: results === 'new' ? job.statements : undefined, ...job }, caller, (file) =>
+        this.#scheduler.read({ ...job, file }, caller.signal, times),
+      )
     })
+  }
+
+  /**
+   * Gets the checksums of a sleeper's pages, which the synchronous methods need. A large file without a list of them is read once.
+   * @throws ReadFailure `damaged`, `unavailable`, `moved`
+   */
+  async prepare(file: DatabaseFile): Promise<void> {
+    if (isSleeping(file) && this.#watching(file, () => this.#inline.files.sleeping.sumsOf(file)) === undefined)
+      await this.verify(file)
+  }
+
+  /**
+   * Verifies the whole file of a sleeper, and does not block this process.
+   * @returns the file for a native connection, which need not verify it again
+   * @throws ReadFailure `damaged`, `unavailable`, `moved`
+   */
+  async verify(file: DatabaseFile): Promise<DatabaseFile> {
+    if (!isSleeping(file)) return file
+    try {
+      await this.#inline.files.sleeping.verify(file, this.#scheduler.isOpen(file.path))
+      return { ...file, checksum: undefined }
+    } catch (error) {
+      throw this.#noted(file, error)
+    }
+  }
+
+  /** Calls the listener whenever a read finds that a file does not match its checksum, before that read fails. */
+  onDamage(listener: (file: SleepingFile) => void): void {
+    this.#damageListeners.add(listener)
   }
 
   /** Lets a reader process rewrite a long statement. @throws ReadFailure `killed`, `unavailable`; the reason of the caller's signal */
@@ -80,12 +116,13 @@ export class FileReader {
 
   /** Changes with each change of the schema. @throws ReadFailure `moved` */
   schemaVersion(file: DatabaseFile): unknown {
-    return schemaVersionOf(this.#inline.files.get(file).pages)
+    return schemaVersionOf(this.#watching(file, () => this.#inline.files.get(file)).pages)
   }
 
-  /** The number that `PRAGMA application_id` stores in the file's header. @throws ReadFailure `moved` */
+  /** The number that `PRAGMA application_id` stores in the file's header. @throws ReadFailure `moved`, `damaged` */
   applicationId(file: DatabaseFile): number {
-    return this.#inline.files.get(file).pages.header.readInt32BE(DATABASE_HEADER.applicationIdAt)
+    const { pages } = this.#watching(file, () => this.#inline.files.get(file))
+    return pages.header.readInt32BE(DATABASE_HEADER.applicationIdAt)
   }
 
   /** The rows of a query on a small table of the node, which holds only numbers; none if the table is missing. @throws ReadFailure */
@@ -110,6 +147,7 @@ export class FileReader {
   release(path: string): Promise<void> {
     this.#turn.release(path)
     this.#inline.files.release(path)
+    this.#inline.files.sleeping.release(path)
     this.views.release(path)
     return this.#scheduler.release(path)
   }
@@ -119,6 +157,41 @@ export class FileReader {
     this.#turn.release()
     this.#inline.files.closeAll()
     await Promise.all([this.views.close(), this.#scheduler.close()])
+  }
+
+  /** Lets a reader process read. @param job.admits texts that may run in this process afterwards, if they compile quickly */
+  async #move<T>(job: MovedJob, caller: Abortable, read: (file: DatabaseFile) => Promise<T>): Promise<T> {
+    const { file: given, admits } = job
+    const isLarge = (): boolean => stampOf(given.path).bytes > VERIFIED_AT_OPEN_MAX_BYTES
+    const needsPass = isSleeping(given) && job.schema === undefined && this.#watching(given, isLarge)
+    const file = needsPass ? await unlessAborted(this.verify(given), caller.signal) : given
+    try {
+      const result = await read(file)
+      if (admits !== undefined) void this.#admit(file, admits)
+      return result
+    } catch (error) {
+      throw this.#noted(given, error)
+    }
+  }
+
+  #watching<T>(file: DatabaseFile, work: () => T): T {
+    try {
+      return work()
+    } catch (error) {
+      throw this.#noted(file, error)
+    }
+  }
+
+  #noted(file: DatabaseFile, error: unknown): unknown {
+    if (isDamage(error)) this.#onDamaged(file)
+    return error
+  }
+
+  /** No earlier pass over the file counts any more. */
+  #onDamaged(file: DatabaseFile): void {
+    if (!isSleeping(file)) return
+    this.#inline.files.sleeping.release(file.path)
+    for (const listener of this.#damageListeners) listener(file)
   }
 
   /** It follows a read that has ended, so a text that never compiles costs no second process. Never rejects. */
@@ -141,8 +214,18 @@ export class FileReader {
     const startedMs = performance.now()
     const results = this.#inline.read(job)
     this.#turn.use(performance.now() - startedMs)
+    if (results === 'damaged') this.#onDamaged(job.file)
     return results
   }
 }
 
 const withOwnTexts = (statement: ReadStatement): ReadStatement => ({ ...statement, realArguments: undefined })
+
+/** @throws the reason of the signal. The work goes on */
+const unlessAborted = <T>(work: Promise<T>, signal: AbortSignal): Promise<T> =>
+  new Promise((resolve, reject) => {
+    const onAbort = (): void => reject(signal.reason as Error)
+    if (signal.aborted) onAbort()
+    signal.addEventListener('abort', onAbort, { once: true })
+    void work.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort))
+  })

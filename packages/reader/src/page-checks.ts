@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs'
 import { LruMap } from '@dbcluster/base'
 import { readOnce } from './connection.js'
-import { ReadFailure } from './read-failure.js'
+import { isDamage } from './read-failure.js'
 import type { DatabaseFile } from './types.js'
 
 /** The check of a larger file would block this process for too long. */
@@ -27,7 +27,7 @@ export class PageChecks {
       this.#sound.set(file.path, version)
       return false
     } catch (error) {
-      return error instanceof ReadFailure && error.reason === 'damaged'
+      return isDamage(error)
     }
   }
 }

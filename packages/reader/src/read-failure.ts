@@ -6,7 +6,7 @@
  * - `unavailable`: the machine lacks processes, memory or temporary space at the moment. A retry may succeed.
  * - `unsupported`: only rqlited can give this result: an argument holds the character U+0000, at which the binding would cut
  *   it off.
- * - `damaged`: the file makes no sense. rqlited has replaced it, or the disk has lost something: ask rqlited, which finds out.
+ * - `damaged`: the file makes no sense, or does not match its checksum. rqlited has replaced it, or the disk has lost something: ask rqlited, which finds out.
  * - `moved`: rqlited has replaced the file, or is about to: open it again.
  */
 export type ReadFailureReason =
@@ -29,3 +29,6 @@ export class ReadFailure extends Error {
     this.reason = reason
   }
 }
+
+/** Whether a read has failed with the reason `damaged`. */
+export const isDamage = (error: unknown): boolean => error instanceof ReadFailure && error.reason === 'damaged'

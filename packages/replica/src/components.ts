@@ -9,7 +9,7 @@ import type { QueryGates } from './gates.js'
 import type { StandingLeases, StandingLeasesComponents } from './leases/standing-leases.js'
 
 /** The replicas that this node hosts. */
-export type LocalReplicas = Pick<ReplicaHost, 'get' | 'file' | 'stopRecord' | 'readFile' | 'seeds' | 'integrity'>
+export type LocalReplicas = Pick<ReplicaHost, 'get' | 'file' | 'readFile' | 'seeds' | 'integrity'>
 
 /** The network functions that a node uses to serve queries. */
 export interface QueryNetwork {

@@ -30,9 +30,12 @@ export class ContentHashes {
 
   /** The hash of a sleeping replica; undefined if the database wakes first. */
   asleep(name: string): Promise<ContentHash | undefined> {
-    return this.#turns(() =>
-      this.#databases.get(name).whileAsleep('none', ({ file }, signal) => this.#hash(file.path, signal)),
-    )
+    const { files, sleepers } = this.#databases
+    const hash = (): Promise<ContentHash | undefined> =>
+      this.#databases
+        .get(name)
+        .whileAsleep('none', async ({ file }, signal) => this.#hash((await files.verify(file)).path, signal))
+    return this.#turns(() => sleepers.withRetry(hash))
   }
 
   /**

@@ -1,7 +1,20 @@
 /** What readers of a replica's file do about damage (I17). */
+import { LruMap } from '@dbcluster/base'
+import { type StopRecord, splitInternalName } from '@dbcluster/protocol'
+import type { DatabaseFile } from '@dbcluster/reader'
 import type { DatabaseComponents } from './components.js'
+import { mayBeReadWithoutChecksum } from './upgrader.js'
 
-type Components = Pick<DatabaseComponents, 'coordinator' | 'replicas'>
+type Components = Pick<DatabaseComponents, 'coordinator' | 'replicas' | 'reader'>
+
+/** A file that is forgotten before its next read is found again by that read. */
+const DAMAGED_MAX = 1_000
+
+/** The file of a sleeping replica, and the record of its stop. */
+export interface StoppedFile {
+  readonly stopped: StopRecord
+  readonly file: DatabaseFile
+}
 
 /**
  * Verifies the local replica before its whole file is copied. That may mend the file, which ends all leases on it. So call it before
@@ -11,10 +24,102 @@ type Components = Pick<DatabaseComponents, 'coordinator' | 'replicas'>
 export const mayCopy = async ({ coordinator }: Pick<Components, 'coordinator'>, name: string): Promise<boolean> =>
   (await coordinator.ask({ kind: 'verify', name })).mayCopy
 
-/** Verifies a small sleeping file before it is read, and has it mended. @returns false if the file stays damaged */
-export const mayReadAsleep = async ({ coordinator, replicas }: Components, name: string): Promise<boolean> => {
-  const { checksum } = coordinator.ownReplica(name).stopped ?? {}
-  if (checksum === undefined || replicas.integrity.mayRead(name, checksum)) return true
-  await coordinator.ask({ kind: 'verify', name, isForRead: true }).catch(() => undefined)
-  return replicas.integrity.mayRead(name, checksum)
+/**
+ * The one source of the files of a node's sleepers. Each has the checksum of its stop record, so the reader uses no page that differs,
+ * whatever lies in the directory. A file in which the reader has found damage is mended before it is handed out again.
+ */
+export class SleeperFiles {
+  readonly #components: Components
+  /** The checksum that a file has not matched, by its path. */
+  readonly #damaged = new LruMap<number>(DAMAGED_MAX)
+  /** Those in progress, by name. */
+  readonly #verifications = new Map<string, Promise<boolean>>()
+  /** The stops of earlier releases that a verification could not give a checksum. */
+  readonly #withoutChecksum = new WeakSet<StopRecord>()
+  /** How often a read has found damage. */
+  #findings = 0
+
+  /** @param onDamaged gets the path of each file in which a read finds damage */
+  constructor(components: Components, onDamaged: (path: string) => void) {
+    this.#components = components
+    components.reader.onDamage(({ path, checksum }) => {
+      this.#findings += 1
+      this.#damaged.set(path, checksum)
+      onDamaged(path)
+    })
+  }
+
+  /** Whether a result of {@link open} still holds. */
+  isCurrent(name: string, { stopped, file }: StoppedFile): boolean {
+    return stopped === this.#stopOf(name) && !this.#isDamaged(file)
+  }
+
+  /**
+   * Makes the file of a sleeping replica ready for reads. That may mend the file, which ends all leases on it.
+   * @returns undefined if the replica does not sleep, or stays damaged
+   */
+  async open(name: string): Promise<StoppedFile | undefined> {
+    const first = await this.#prepare(name)
+    if (first !== 'unverified') return first
+    const second = (await this.#verifyOnce(name)) ? await this.#prepare(name) : undefined
+    return second === 'unverified' ? undefined : second
+  }
+
+  /** Runs a read that takes its own lease. If it gives no result while damage is found, it runs again, and that lease mends the file. */
+  async withRetry<T>(read: () => Promise<T | undefined>): Promise<T | undefined> {
+    const findings = this.#findings
+    const result = await read().catch((error: unknown) =>
+      this.#findings === findings ? Promise.reject(error) : undefined,
+    )
+    return result === undefined && this.#findings !== findings ? read() : result
+  }
+
+  /** Has the host verify all files of a sleeping replica. It mends them, or gives them their checksums. @returns whether reads may try the file */
+  #verifyOnce(name: string): Promise<boolean> {
+    const running = this.#verifications.get(name) ?? this.#verify(name).finally(() => this.#verifications.delete(name))
+    this.#verifications.set(name, running)
+    return running
+  }
+
+  async #verify(name: string): Promise<boolean> {
+    const { coordinator, replicas } = this.#components
+    const before = this.#stopOf(name)
+    const verified = await coordinator.ask({ kind: 'verify', name, isForRead: true }).catch(() => undefined)
+    const [stopped, path] = [this.#stopOf(name), replicas.file(name)]
+    this.#damaged.delete(path)
+    if (stopped === undefined) return false
+    if (stopped.checksum !== undefined) return true
+    if (stopped !== before || verified?.mayCopy !== true || !mayBeReadWithoutChecksum(path)) return false
+    this.#withoutChecksum.add(stopped)
+    return true
+  }
+
+  async #prepare(name: string): Promise<StoppedFile | 'unverified' | undefined> {
+    const stopped = this.#stopOf(name)
+    if (stopped === undefined) return undefined
+    const { checksum, run } = stopped
+    const file = {
+      path: this.#components.replicas.file(name),
+      run: `asleep in ${run}`,
+      tenant: splitInternalName(name).app,
+      isImmutable: checksum !== undefined || run === 0,
+      checksum,
+    }
+    if (checksum === undefined ? !this.#withoutChecksum.has(stopped) : this.#isDamaged(file)) return 'unverified'
+    // The read reports any failure but damage.
+    await this.#components.reader.prepare(file).catch(() => undefined)
+    return this.#isDamaged(file) ? 'unverified' : { stopped, file }
+  }
+
+  #isDamaged({ path, checksum }: DatabaseFile): boolean {
+    return checksum !== undefined && this.#damaged.peek(path) === checksum
+  }
+
+  #stopOf(name: string): StopRecord | undefined {
+    return this.#components.coordinator.ownReplica(name).stopped
+  }
 }
+
+/** Whether two records describe the same stop. One of them may have got its checksum since. */
+export const isSameStop = (a: StopRecord, b: StopRecord): boolean =>
+  a.clusterId === b.clusterId && a.run === b.run && a.lastIndex === b.lastIndex && a.lastTerm === b.lastTerm

@@ -9,12 +9,12 @@ import type { Layout } from './entries/write-units.js'
 import { rqlitedTarget, type WriteCall, type WriteTarget } from './executor/write-target.js'
 import { writeFailure } from './failures.js'
 import { Fence } from './fence.js'
-import { mayReadAsleep } from './integrity.js'
+import type { SleeperFiles } from './integrity.js'
 import { type LeaseHolder, LeaseHolders } from './leases/lease-holders.js'
 import { type HeldLease, LEASE_MS, type ReadLease } from './leases/read-lease.js'
 import { ReplicaLeases } from './leases/replica-leases.js'
 import { RunningReplica } from './leases/running-replica.js'
-import type { SleepingLease } from './leases/sleeping-file.js'
+import { type SleepingLease, SleepingReplica } from './leases/sleeping-replica.js'
 import type { StandingLeases } from './leases/standing-leases.js'
 import { SchemaCache } from './lookups/schema-cache.js'
 import { checkWritable } from './restrictions.js'
@@ -34,6 +34,7 @@ interface Shared {
   readonly notebook: Notebook
   readonly leases: StandingLeases
   readonly commits: CommitSlots
+  readonly files: SleeperFiles
 }
 
 /**
@@ -46,6 +47,7 @@ export class LocalDatabase {
   /** The path of the replica's SQLite file. */
   readonly path: string
   readonly leases: ReplicaLeases
+  readonly sleeping: SleepingReplica
   /** Orders the clients' writes, and combines small ones into one {@link commit}. */
   readonly queue: WriteQueue
   /** The time of the network. Writes take their time from it, because SQL can delete rows by their age. */
@@ -71,14 +73,16 @@ export class LocalDatabase {
   /** Whether a writer or a serving process may depend on this object. */
   #hasDependents = false
 
-  constructor(components: DatabaseComponents, name: string, { notebook, leases, commits }: Shared) {
+  constructor(components: DatabaseComponents, name: string, { notebook, leases, commits, files }: Shared) {
     this.name = name
     this.path = components.replicas.file(name)
     this.#components = components
     this.#notebook = notebook
     this.time = components.time
     this.leases = new ReplicaLeases(components, name, leases)
-    this.fence = new Fence(components.coordinator, name)
+    const { coordinator } = components
+    this.sleeping = new SleepingReplica({ coordinator, files, standing: this.leases.standing }, name)
+    this.fence = new Fence(coordinator, name)
     this.queue = new WriteQueue(this, commits)
     this.#processes = new LeaseHolders(this.path)
   }
@@ -271,9 +275,10 @@ export class LocalDatabase {
   async #sleepingLease(
     consistency: Consistency,
   ): Promise<(SleepingLease & { readonly released: AbortSignal }) | undefined> {
-    if (!(await mayReadAsleep(this.#components, this.name))) return undefined
+    const { stopped } = this.#components.coordinator.ownReplica(this.name)
+    if (stopped !== undefined && (await this.sleeping.open()) === undefined) return undefined
     const released = this.#release.signal
-    const lease = await this.leases.asleep(consistency)
+    const lease = await this.sleeping.lease(consistency)
     return lease === undefined || released.aborted ? undefined : { released, ...lease }
   }
 }

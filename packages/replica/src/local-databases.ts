@@ -4,6 +4,7 @@ import { settingsOf } from '@dbcluster/metadata'
 import type { DatabaseRecord, HistoryRecord, LeasePacket, LogEntry } from '@dbcluster/protocol'
 import type { DatabaseComponents } from './components.js'
 import { Notebook } from './entries/notebook.js'
+import { SleeperFiles } from './integrity.js'
 import type { RunningReplica } from './leases/running-replica.js'
 import type { StandingLeases } from './leases/standing-leases.js'
 import { LocalDatabase } from './local-database.js'
@@ -26,7 +27,8 @@ interface Entry {
 export class LocalDatabases {
   readonly leases: StandingLeases
   /** For callers that copy the bytes of a leased file. */
-  readonly files: Pick<DatabaseComponents['reader'], 'isDamaged'>
+  readonly files: Pick<DatabaseComponents['reader'], 'isDamaged' | 'verify'>
+  readonly sleepers: SleeperFiles
   readonly #components: DatabaseComponents
   readonly #entries = new Map<string, Entry>()
   readonly #byPath = new Map<string, LocalDatabase>()
@@ -37,6 +39,8 @@ export class LocalDatabases {
   constructor(components: DatabaseComponents) {
     this.#components = components
     this.files = components.reader
+    // Serving processes and live queries then come for a new lease, which mends the file.
+    this.sleepers = new SleeperFiles(components, (path) => void this.#byPath.get(path)?.revoke())
     // For each commit that it leads, a machine also works on commits of other leaders.
     this.#commits = new CommitSlots(Math.ceil(availableParallelism() / 2), components.isMachineBusy)
     this.leases = components.createLeases({
@@ -56,7 +60,7 @@ export class LocalDatabases {
     if (nowMs - this.#sweptAtMs > keptMs) this.#sweep(nowMs, keptMs)
     let entry = this.#entries.get(name)
     if (entry === undefined) {
-      const shared = { notebook: this.#notebook, leases: this.leases, commits: this.#commits }
+      const shared = { notebook: this.#notebook, leases: this.leases, commits: this.#commits, files: this.sleepers }
       const database = new LocalDatabase(this.#components, name, shared)
       entry = { database, usedAtMs: nowMs, record: this.#components.coordinator.database(name) }
       this.#entries.set(name, entry)

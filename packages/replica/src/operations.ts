@@ -55,7 +55,8 @@ export class Operations {
    */
   async readFile(request: DataRequest): Promise<unknown> {
     const { operation } = request
-    return isReadOperation(operation) ? this.#read(request, operation) : undefined
+    if (!isReadOperation(operation)) return undefined
+    return this.#databases.sleepers.withRetry(() => this.#read(request, operation))
   }
 
   /** Runs an operation on an awake replica. @throws DbClusterError if SQLite or rqlited reports an error */

@@ -2,7 +2,7 @@ import { DbClusterError, type Operation } from '@dbcluster/protocol'
 import { elapse, LEASE_REQUEST, leasedNodes, NAME, PERIOD_MS, READ, VOTERS } from '@dbcluster/query/test-leases'
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
 import { LEASE_MS } from '../src/index.js'
-import { IN_USE } from '../src/leases/replica-leases.js'
+import { IN_USE } from '../src/leases/read-lease.js'
 
 /** The clock stands still unless a test moves it, so a busy machine ends no lease. */
 beforeEach(() => void jest.useFakeTimers({ doNotFake: ['setImmediate', 'nextTick'] }))

@@ -1,38 +1,45 @@
-import { existsSync, readFileSync } from 'node:fs'
-import { monotonicMs } from '@dbcluster/base'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { checksumOfPages, monotonicMs, type PageSums, sumPagesNow } from '@dbcluster/base'
 import type { Operation, StopRecord, TransferStatus } from '@dbcluster/protocol'
 import { startReplica, type TestReplica } from '@dbcluster/query/test-rqlited'
-import { CREDENTIAL, createWorld, HERE, recordOf, type World } from '@dbcluster/query/test-world'
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
+import { CREDENTIAL, createWorld, HERE, recordOf, testReader, type World } from '@dbcluster/query/test-world'
+import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals'
+import { IN_USE } from '../src/leases/read-lease.js'
 
 const NAME = 'app_users'
-const STOPPED: StopRecord = { clusterId: 'c'.repeat(32), run: 3, lastIndex: 7, lastTerm: 2, voters: [] }
+const UNSUMMED: StopRecord = { clusterId: 'c'.repeat(32), run: 3, lastIndex: 7, lastTerm: 2, voters: [] }
 
 let sleeper: TestReplica
+let sound: Buffer
+let stop: StopRecord
 beforeAll(async () => {
   sleeper = await startReplica()
   await sleeper.replica.client.execute([{ sql: 'CREATE TABLE t (a)' }, { sql: 'INSERT INTO t VALUES (1), (2)' }])
   await sleeper.sleep()
+  sound = readFileSync(sleeper.replica.file)
+  stop = { ...UNSUMMED, checksum: checksumOfPages(sumPagesNow(sleeper.replica.file) as PageSums) }
 })
 afterAll(() => sleeper?.stop())
 
-/** What the others say, what the core has, and what lies on the disk. */
+/** What the others say, what the core has, and what a verification does. */
 let proof: () => Promise<StopRecord | undefined>
 let known: StopRecord | undefined
-let onDisk: StopRecord | undefined
+let verify: () => boolean
 let world: World
-beforeEach(() => {
+beforeEach(async () => {
+  await testReader().release(sleeper.replica.file)
+  writeFileSync(sleeper.replica.file, sound)
   proof = async () => known
-  known = STOPPED
-  onDisk = STOPPED
+  known = stop
+  verify = () => true
   world = createWorld({ records: [recordOf(NAME, ['nodeA', HERE, 'nodeB'])] })
   const { coordinator, replicas, gates } = world.components
   Object.assign(coordinator, {
     ask: async ({ kind }: { readonly kind: string }) =>
-      kind === 'verify' ? { mayCopy: true } : { proof: await proof() },
+      kind === 'verify' ? { mayCopy: verify() } : { proof: await proof() },
     ownReplica: () => ({ awakeBecause: undefined, leaderless: false, ...(known && { stopped: known }) }),
   })
-  Object.assign(replicas, { file: () => sleeper.replica.file, stopRecord: async () => onDisk })
+  Object.assign(replicas, { file: () => sleeper.replica.file })
   gates.close(NAME)
 })
 
@@ -46,11 +53,49 @@ const ask = async (operation: Operation): Promise<unknown> => {
   return Promise.race([woken, answer]).finally(() => end.abort())
 }
 const about = { database: 'users', statement: { sql: 'SELECT a FROM t' } } as const
+const grant = () => world.service.grant({ credential: CREDENTIAL, database: 'users', requests: 0, proven: false })
+/** The last byte of the file is the value 1 of the first row, and 8 stands for 0. */
+const damage = (): void => writeFileSync(sleeper.replica.file, sound.with(-1, 8))
 const ROWS = { columns: ['a'], rows: [[1], [2]] }
 
 describe('a database that sleeps', () => {
-  test('wakes for a read if its stop record cannot be read', async () => {
-    Object.assign(world.components.replicas, { stopRecord: () => Promise.reject(new Error('EIO')) })
+  test('has its file mended by the read that finds damage', async () => {
+    damage()
+    verify = () => {
+      writeFileSync(sleeper.replica.file, sound)
+      return true
+    }
+    expect(await ask({ op: 'query', ...about })).toEqual(ROWS)
+  })
+
+  test('gets its checksum before its first read', async () => {
+    known = UNSUMMED
+    verify = () => {
+      known = stop
+      return true
+    }
+    expect(await grant()).toMatchObject({ file: { checksum: stop.checksum } })
+  })
+
+  test('that can get no checksum is verified once, and read without one', async () => {
+    known = UNSUMMED
+    expect(await ask({ op: 'query', ...about })).toEqual(ROWS)
+    verify = () => false
+    expect(await ask({ op: 'query', ...about })).toEqual(ROWS)
+  })
+
+  test('is read the short way under a standing lease, without a proof, until it wakes', async () => {
+    known = { ...stop, voters: [{ id: `${HERE}.1`, address: '' }] }
+    let proofs = 0
+    proof = async () => {
+      proofs += 1
+      return known
+    }
+    for (let reads = 0; reads < IN_USE.reads; reads += 1) await ask({ op: 'query', ...about })
+    const longWay = jest.spyOn(world.components.reader, 'read')
+    expect([await ask({ op: 'query', ...about }), proofs, longWay.mock.calls.length]).toEqual([ROWS, IN_USE.reads, 0])
+    expect([await ask({ op: 'query', ...about, consistency: 'strong' }), proofs]).toEqual([ROWS, IN_USE.reads + 1])
+    known = undefined
     expect(await ask({ op: 'query', ...about })).toBe('woken')
   })
 
@@ -71,8 +116,8 @@ describe('a database that sleeps', () => {
   test('is read as soon as its replica here has stopped, at the level `none` too', async () => {
     known = undefined
     proof = async () => {
-      known = STOPPED
-      return STOPPED
+      known = stop
+      return stop
     }
     expect(await ask({ op: 'query', ...about, consistency: 'none' })).toEqual(ROWS)
   })
@@ -125,11 +170,18 @@ describe('a read wakes the database', () => {
     await wakes()
   })
 
+  test('when its file stays damaged', async () => {
+    damage()
+    await wakes()
+  })
+
   test.each([
-    ['was emptied', undefined],
-    ['is an older copy', { ...STOPPED, run: 2, lastIndex: 5 }],
-  ])('when the directory of the replica %s', async (_, found) => {
-    onDisk = found
+    ['fails its verification', () => (verify = () => false)],
+    ['is empty', () => writeFileSync(sleeper.replica.file, '')],
+    ['is cut', () => writeFileSync(sleeper.replica.file, sound.subarray(0, -1))],
+  ])('when a file without a checksum %s', async (_, harm) => {
+    known = UNSUMMED
+    harm()
     await wakes()
   })
 
@@ -144,8 +196,6 @@ describe('a read wakes the database', () => {
 })
 
 describe('another process of the node', () => {
-  const grant = () => world.service.grant({ credential: CREDENTIAL, database: 'users', requests: 0, proven: false })
-
   test('may read the file for a moment, while the database sleeps on', async () => {
     const granted = await grant()
     expect(granted).toMatchObject({ file: { path: sleeper.replica.file, run: 'asleep in 3' }, term: 2 })
@@ -156,16 +206,16 @@ describe('another process of the node', () => {
   test('may not when the database wakes meanwhile, or when no majority says that it sleeps', async () => {
     proof = async () => {
       known = undefined
-      return STOPPED
+      return stop
     }
     expect(await grant()).toBeUndefined()
-    known = STOPPED
+    known = stop
     proof = async () => undefined
     expect(await grant()).toBeUndefined()
   })
 
-  test('may not when its directory is an older copy', async () => {
-    onDisk = { ...STOPPED, run: 2, lastIndex: 5 }
+  test('may not when its file is of another stop', async () => {
+    known = { ...stop, checksum: 1 }
     expect(await grant()).toBeUndefined()
   })
 })

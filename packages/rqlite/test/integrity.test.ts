@@ -30,7 +30,6 @@ let paths: Record<'database' | 'snapshot' | 'log' | 'meta' | 'member' | 'launch'
 const saved = (): string => join(one.dataDir, 'saved')
 const verify = () => one.host.integrity.verify({ name: NAME, stopped })
 const insert = (text: string) => clientOf(one).execute([{ sql: `INSERT INTO t(v) VALUES ('${text}')` }])
-const mayRead = (): boolean => one.host.integrity.mayRead(NAME, stopped.checksum ?? 0)
 
 /** As release 0.5.0 has left it. */
 const dropChecksums = (): Promise<void> => {
@@ -70,17 +69,14 @@ describe('a sleeping replica', () => {
   test('has a checksum, and is sound', async () => {
     expect(stopped.checksum).toEqual(expect.any(Number))
     expect(await verify()).toEqual({ checksum: stopped.checksum })
-    expect(mayRead()).toBe(true)
   })
 
   describe.each(harms)('with %s', (harm) => {
     test.each(['database', 'snapshot'] as const)('in its %s is mended from the other file', async (file) => {
       const before = readFileSync(paths[file])
       HARMS[harm](paths[file], BALANCE)
-      expect(mayRead()).toBe(file === 'snapshot')
       expect(await verify()).toEqual({ checksum: stopped.checksum, mended: expect.any(String) })
       expect(readFileSync(paths[file]).equals(before)).toBe(true)
-      expect(mayRead()).toBe(true)
     })
 
     test('in both is damaged, and neither is changed', async () => {
@@ -107,7 +103,6 @@ describe('a sleeping replica', () => {
   test('loses what another program has written into its file', async () => {
     const file = new DatabaseSync(paths.database)
     file.exec('DELETE FROM t')
-    expect(mayRead()).toBe(false)
     expect(await verify()).toHaveProperty('mended')
     expect(existsSync(`${paths.database}-wal`)).toBe(false)
     file.close()

@@ -1,7 +1,14 @@
 import { constants, type Stats, statSync } from 'node:fs'
 import { copyFile, open, rm } from 'node:fs/promises'
-import { DATABASE_HEADER, isDatabaseHeader, journalModeBytes, pageBytesOf } from '@dbcluster/base'
-import type { CopyTarget } from '@dbcluster/replica'
+import {
+  checksumOfPages,
+  DATABASE_HEADER,
+  isDatabaseHeader,
+  journalModeBytes,
+  pageBytesOf,
+  sumPages,
+} from '@dbcluster/base'
+import type { CopyTarget, HeldLease } from '@dbcluster/replica'
 
 /** Up to this size, a copy takes less time than the start of a copy process. */
 const SMALL_BYTES = 16 * 1024 * 1024
@@ -9,20 +16,27 @@ const SMALL_BYTES = 16 * 1024 * 1024
 /**
  * Copies the file of a replica in this process. The caller needs a lease on the file. rqlited may run: it writes the file only when it
  * empties the write-ahead log, so a file without a log is the whole database.
- * @returns false if the file is large or truncated, has a log or a damaged header, or has changed meanwhile. There is no copy then
+ * @returns false if the file is large or truncated, has a log or a damaged header, does not match its checksum, or has changed meanwhile.
+ * There is no copy then
  */
 export const copySmallFile = async (
-  path: string,
+  { path, checksum }: Pick<HeldLease['file'], 'path' | 'checksum'>,
   { to, asImage = false }: Pick<CopyTarget, 'to' | 'asImage'>,
 ): Promise<boolean> => {
   const before = statOf(path)
   if (before === undefined || before.size > SMALL_BYTES || (statOf(`${path}-wal`)?.size ?? 0) > 0) return false
   await copyFile(path, to, constants.COPYFILE_FICLONE)
   const after = statOf(path)
-  const isCopied =
-    after?.ino === before.ino && after.mtimeMs === before.mtimeMs && (await finishHeader(to, before.size, asImage))
+  const isUnchanged = after?.ino === before.ino && after.mtimeMs === before.mtimeMs
+  const isCopied = isUnchanged && (await matches(to, checksum)) && (await finishHeader(to, before.size, asImage))
   if (!isCopied) await rm(to)
   return isCopied
+}
+
+const matches = async (copy: string, checksum: number | undefined): Promise<boolean> => {
+  if (checksum === undefined) return true
+  const pages = await sumPages(copy)
+  return pages !== undefined && checksumOfPages(pages) === checksum
 }
 
 const statOf = (path: string): Stats | undefined => statSync(path, { throwIfNoEntry: false })

@@ -5,6 +5,7 @@ import {
   type CopyTarget,
   checkFreeSpace,
   copyFile,
+  type HeldLease,
   hasLineage,
   type LocalDatabases,
   lineageOf,
@@ -81,15 +82,15 @@ const copyAsleep = async (
   return databases.get(name).whileAsleep('strong', async ({ file, stopped }, ending) => {
     const { path } = file
     // No rqlited has written the file before the first run, so a sound one needs no copy process.
-    const isCopied = stopped.run === 0 && !databases.files.isDamaged(file) && (await copyInProcess(path, options))
+    const isCopied = stopped.run === 0 && !databases.files.isDamaged(file) && (await copyInProcess(file, options))
     if (!isCopied) await copyFile(copies, { path, ending }, options)
     return { asleepSinceRun: stopped.run, index: stopped.lastIndex }
   })
 }
 
-const copyInProcess = async (path: string, options: CopyOptions): Promise<boolean> => {
-  await checkFreeSpace(dirname(options.to), (options.files ?? 1) * (await sizeOf(path)))
-  return copySmallFile(path, options)
+const copyInProcess = async (file: HeldLease['file'], options: CopyOptions): Promise<boolean> => {
+  await checkFreeSpace(dirname(options.to), (options.files ?? 1) * (await sizeOf(file.path)))
+  return copySmallFile(file, options)
 }
 
 const takeImage = async (node: CopyComponents, name: string, options: CopyOptions): Promise<Copied | undefined> => {

@@ -3,7 +3,7 @@ import { Deadline } from '@dbcluster/base'
 import { stampOf, toldCondition } from '@dbcluster/metadata'
 import type { DatabaseRecord, DataOperation } from '@dbcluster/protocol'
 import { OLDEST_LEVEL } from '@dbcluster/protocol'
-import { type CheckedStatement, holdersOf, type LocalDatabases } from '@dbcluster/replica'
+import { type CheckedStatement, checkHeld, holdersOf, type LocalDatabases } from '@dbcluster/replica'
 import type { AdminComponents } from '../components.js'
 import type { Stamps } from './stamps.js'
 
@@ -144,10 +144,14 @@ export class Stamper {
       .get(name)
       .lease(consistency, deadline)
       .finally(() => deadline.end())
-    if (lease === undefined || lease.released.aborted) throw new Error('the replica has no lease')
+    if (lease === undefined) throw new Error('the replica has no lease')
+    // Only the stamp of a `weak` read is stored, so only that read is worth a pass over a sleeper's file.
+    const file =
+      consistency === 'none' ? { ...lease.file, checksum: undefined } : await databases.files.verify(lease.file)
+    checkHeld(lease)
     const startedMs = performance.now()
     try {
-      return stamps.ofFile(lease.file)
+      return stamps.ofFile(file)
     } finally {
       this.#blockedMs += performance.now() - startedMs
     }

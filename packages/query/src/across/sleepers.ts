@@ -21,6 +21,7 @@ import {
   holdersOf,
   type ReadRequest,
   type Sleeper,
+  type SleeperFiles,
   StoppedFiles,
   withIntegerArguments,
 } from '@dbcluster/replica'
@@ -45,9 +46,9 @@ export class Sleepers {
   readonly #files: StoppedFiles
   readonly #requests = createChecker(SleeperRequestSchema)
 
-  constructor(node: DatabaseComponents & { readonly logger: Logger }) {
+  constructor(node: DatabaseComponents & { readonly logger: Logger }, files: SleeperFiles) {
     this.#node = node
-    this.#files = new StoppedFiles(node)
+    this.#files = new StoppedFiles(node, files)
   }
 
   /** This node, and the connected nodes that have not fallen silent. */

@@ -11,7 +11,6 @@ export const presentReplicas = ({ replicas, coordinator }: QueryComponents): Loc
     return replica?.clusterId === coordinator.record(name)?.decree.clusterId ? replica : undefined
   },
   file: (name) => replicas.file(name),
-  stopRecord: (name) => replicas.stopRecord(name),
   readFile: (name, read) => replicas.readFile(name, read),
   seeds: replicas.seeds,
   integrity: replicas.integrity,

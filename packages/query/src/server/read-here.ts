@@ -8,7 +8,7 @@ import { type LongWayReason, readNow } from './read-now.js'
 
 /**
  * The short way for a read that has reached the node itself: from a peer, or from a serving process without a lease.
- * @returns the answer, or why the read has to take the long way. `asleep` and `damaged` describe the replica here
+ * @returns the answer, or why the read has to take the long way. `asleep`: the replica here sleeps without a lease
  */
 export const readHere = (
   node: QueryNode,
@@ -19,16 +19,18 @@ export const readHere = (
   const { databases, gates, coordinator, network, limits, rawForms } = node
   const { principal, hops, from, request } = context
   const { name } = record
-  if (gates.isClosed(name)) return 'asleep'
-  const replica = databases.running(name)
-  if (replica === undefined) return 'lease'
-  const { leases } = databases.get(name)
-  if (!leases.standing.mayRead(replica.follows ? 'follower' : 'leader')) return 'lease'
+  const isAsleep = gates.isClosed(name)
+  const replica = isAsleep ? undefined : databases.running(name)
+  if (!isAsleep && replica === undefined) return 'lease'
+  const { leases, sleeping } = databases.get(name)
+  if (replica !== undefined && !leases.standing.mayRead(replica.follows ? 'follower' : 'leader')) return 'lease'
+  const file = replica?.file ?? sleeping.fileNow(operation.consistency ?? 'weak')
+  if (file === undefined) return 'asleep'
   if (damageError(record)) return 'damaged'
   checkLife(principal, (one) => coordinator.record(one))
 
   const lease = {
-    file: replica.file,
+    file,
     limits,
     servedBy: network.peerId,
     narrow: principal.narrow,
@@ -40,9 +42,9 @@ export const readHere = (
   if (typeof answer === 'string') return answer
 
   gates.enterAsleep(name, 'query')()
-  if (replica.follows) leases.following.onReads(1)
+  if (replica?.follows) leases.following.onReads(1)
   // After two hops, the sender is not the node that the client has reached.
-  else if (hops < 2) replica.countLoad(1, hops === 0 ? undefined : from)
+  else if (hops < 2) replica?.countLoad(1, hops === 0 ? undefined : from)
   const { result, meta, ownMs } = answer
   context.checked = [{ ownTime: { ms: ownMs } }]
   if (form !== undefined) return { result: { body: form.write(result, meta), count: result.count }, meta }

@@ -141,6 +141,9 @@ export const readerWithViews = (
   schemaVersion: (file) => testReader().schemaVersion(file),
   applicationId: (file) => testReader().applicationId(file),
   hiddenRows: (...job) => testReader().hiddenRows(...job),
+  prepare: (file) => testReader().prepare(file),
+  verify: (file) => testReader().verify(file),
+  onDamage: (listener) => testReader().onDamage(listener),
   isDamaged: (file) => testReader().isDamaged(file),
   views: {
     open: (init) => (hasViews() ? testReader().views.open(init) : UNSUPPORTED),
@@ -223,10 +226,9 @@ export const createWorld = (init: WorldInit = {}): World => {
       return replica && leases === 'alone' ? asOnlyVoter(replica, init.peerId ?? HERE) : replica
     },
     file: (name) => init.replicas?.[name]?.file ?? '',
-    stopRecord: async () => undefined,
     readFile: async (name, read) => read(init.replicas?.[name]?.file ?? '', new AbortController().signal),
     seeds: { bytes: async () => 0, progress: () => 0.5 },
-    integrity: { mayRead: () => true, copyAt: async () => undefined } as never,
+    integrity: { copyAt: async () => undefined } as never,
   }
   const answer = async (request: CallerRequest): Promise<object> => {
     switch (request.kind) {

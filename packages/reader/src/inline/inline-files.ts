@@ -5,6 +5,7 @@ import { FilePages } from '../file-pages.js'
 import { FirstOpens } from '../first-opens.js'
 import { openFilesMax } from '../open-files-max.js'
 import { ReadFailure } from '../read-failure.js'
+import { isSleeping, mismatch, type SleepingFile, SleepingFiles } from '../sleeping-files.js'
 import type { DatabaseFile } from '../types.js'
 import type { InlineConnection } from './inline-connection.js'
 import { Moves } from './moves.js'
@@ -21,6 +22,7 @@ export interface InlineFile {
 
 /** The open files of the calling process. The least recently used one is closed first. */
 export class InlineFiles {
+  readonly sleeping = new SleepingFiles()
   readonly #files = new LruMap<InlineFile>(openFilesMax(), { onEvict: close })
   readonly #firstOpens = new FirstOpens((path) => this.release(path))
 
@@ -36,7 +38,8 @@ export class InlineFiles {
       return known
     }
     this.release(file.path)
-    const opened = { pages: openPages(file), moves: new Moves(), file, connection: undefined }
+    const pages = isSleeping(file) ? this.#openVerified(file) : openPages(file)
+    const opened = { pages, moves: new Moves(), file, connection: undefined }
     this.#files.set(file.path, opened)
     this.#firstOpens.onOpened(file.path)
     return opened
@@ -70,6 +73,21 @@ export class InlineFiles {
   closeAll(): void {
     for (const opened of this.#files.values()) close(opened)
     this.#files.clear()
+    this.sleeping.release()
+  }
+
+  #openVerified(file: SleepingFile): FilePages {
+    const sums = this.sleeping.sumsOf(file)
+    if (sums === undefined) throw new ReadFailure('moved', `the checksums of the pages of ${file.path} are not ready`)
+    const pages = new FilePages(file.path, false, sums)
+    let isUsable = false
+    try {
+      isUsable = pages.refresh()
+    } finally {
+      if (!isUsable) pages.close()
+    }
+    if (!isUsable) throw mismatch(file.path)
+    return pages
   }
 }
 
@@ -87,10 +105,12 @@ const openPages = ({ path, isImmutable }: DatabaseFile): FilePages => {
   return pages
 }
 
-const isFresh = ({ file, pages }: InlineFile, wanted: DatabaseFile): boolean =>
-  file === wanted
-    ? wanted.isFixed === true || pages.refresh()
-    : file.run === wanted.run && pages.isCurrent() && pages.refresh()
+const isFresh = ({ file, pages }: InlineFile, wanted: DatabaseFile): boolean => {
+  if (file.run !== wanted.run || file.checksum !== wanted.checksum) return false
+  // Pages that match the checksum are right, whichever file they come from.
+  if (isSleeping(wanted)) return true
+  return file === wanted ? wanted.isFixed === true || pages.refresh() : pages.isCurrent() && pages.refresh()
+}
 
 const close = ({ pages, connection }: InlineFile): void => {
   pages.close()

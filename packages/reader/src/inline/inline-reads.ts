@@ -1,5 +1,6 @@
 import { isUtf8Database } from '@dbcluster/base'
 import type { JsonRows, ValueFormat } from '@dbcluster/protocol'
+import { isDamage } from '../read-failure.js'
 import type { Times } from '../times.js'
 import type { ReadStatement, ReadsJob } from '../types.js'
 import { variantOf } from '../values.js'
@@ -46,7 +47,7 @@ export class InlineReads {
     const refusal = refusalOf(job)
     if (refusal !== undefined) return refusal
     const opened = this.#open(job)
-    if (opened === undefined) return 'file'
+    if (typeof opened === 'string') return opened
     this.#module ??= loadModule('reads')
     this.#engine ??= new InlineEngine(this.#module)
     const engine = this.#engine
@@ -57,7 +58,7 @@ export class InlineReads {
       if (engine.isBroken) return this.#discard()
       if (!engine.hasReadPages || opened.pages.isIntact()) return outcome
       this.files.release(job.file.path)
-      return 'file'
+      return opened.pages.isDamaged ? 'damaged' : 'file'
     } catch {
       return this.#discard()
     }
@@ -78,13 +79,13 @@ export class InlineReads {
     })
   }
 
-  #open({ file }: InlineJob): InlineFile | undefined {
+  #open({ file }: InlineJob): InlineFile | MoveReason {
     try {
       const opened = this.files.get(file)
-      return isUtf8Database(opened.pages.header) ? opened : undefined
-    } catch {
+      return isUtf8Database(opened.pages.header) ? opened : 'file'
+    } catch (error) {
       this.files.release(file.path)
-      return undefined
+      return file.checksum !== undefined && isDamage(error) ? 'damaged' : 'file'
     }
   }
 

@@ -7,8 +7,9 @@
  * - `statement`: it is a PRAGMA or an EXPLAIN, or it was rewritten.
  * - `error`: it fails. The reader process reports the error.
  * - `file`: rqlited is changing the file, or the file is not in UTF-8.
+ * - `damaged`: the file of a sleeper does not match its checksum. No process may read it.
  */
-export type MoveReason = 'budget' | 'new' | 'function' | 'size' | 'statement' | 'error' | 'file'
+export type MoveReason = 'budget' | 'new' | 'function' | 'size' | 'statement' | 'error' | 'file' | 'damaged'
 
 /** At least one in so many reads of a text is tried again. A new index can make it quick. */
 const SKIPS_MAX = 64

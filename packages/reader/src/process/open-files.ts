@@ -27,7 +27,7 @@ export class OpenFiles {
   /** @throws ReadFailure `moved` */
   connect(file: DatabaseFile): Connection {
     let connection = this.#byPath.get(file.path)
-    if (connection?.file.run !== file.run || !connection.isCurrent()) {
+    if (connection?.file.run !== file.run || connection.file.checksum !== file.checksum || !connection.isCurrent()) {
       this.close(file.path)
       connection = new Connection(file, VALUE_MAX_BYTES)
       this.#byPath.set(file.path, connection)

@@ -74,6 +74,11 @@ export class ReadScheduler {
     })
   }
 
+  /** Whether a process has this file open. */
+  isOpen(path: string): boolean {
+    return this.#pool.processes.some((one) => one.has(path))
+  }
+
   /** Resolves when no process has this file open. Reads in progress fail with `moved`. */
   async release(path: string): Promise<void> {
     for (const job of this.#waiting.get(path) ?? []) job.settle(released(path))

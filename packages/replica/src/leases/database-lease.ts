@@ -136,10 +136,16 @@ export class DatabaseLease {
   }
 
   /**
-   * Acquires a read lease on a sleeping database in two calls. The first call requests the lease, and the second activates it.
-   * @param prove must verify that the database sleeps and its file has every write. If `prove` returns undefined, the call has no effect
+   * Acquires a read lease on a sleeping database. A proof activates the lease if the promises came before it. Otherwise it requests them.
+   * @param prove must verify that the database sleeps and its file has every write. If `prove` returns undefined, the lease stays inactive
+   * @param likely the members that the proof will probably name. The call then requests the promises first, and waits briefly for them
    */
-  async sleep<Proof extends Members>(prove: () => Promise<Proof | undefined>): Promise<Proof | undefined> {
+  async sleep<Proof extends Members>(
+    prove: () => Promise<Proof | undefined>,
+    likely?: Members,
+  ): Promise<Proof | undefined> {
+    if (likely !== undefined && this.#mutexUsers === 0)
+      await this.#leases.request(this.#name, termsOf(likely, 'nobody'))
     const held = this.#leases.held(this.#name)
     const proof = await prove()
     if (proof === undefined || this.#mutexUsers > 0) return proof

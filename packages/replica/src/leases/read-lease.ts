@@ -10,6 +10,9 @@ import type { DatabaseFile } from '@dbcluster/reader'
 /** How long a serving process may read a file after its node last renewed the lease. */
 export const LEASE_MS = 100
 
+/** The minimum read rate for a follower or a sleeping replica to request a read lease. Below this rate, a lease is not worth the extra messages. */
+export const IN_USE = { reads: 2, withinMs: 60_000 } as const
+
 /** Permission to read the file of one replica. */
 export interface ReadLease {
   /** The role in which the replica serves reads. `stale` is for the consistency `none`, and means that the file may lack recent writes. */

@@ -1,5 +1,5 @@
 import { BurstDetector, type Deadline, monotonicMs } from '@dbcluster/base'
-import { type Consistency, DbClusterError, toDbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import type { RaftView } from '@dbcluster/rqlite'
 import type { DatabaseComponents } from '../components.js'
 import { notLeader } from '../failures.js'
@@ -9,13 +9,9 @@ import { DatabaseLease, type Leader, type Members } from './database-lease.js'
 import { FileVersions } from './file-versions.js'
 import { FollowPolicy } from './follow-policy.js'
 import { GrantPolicy } from './grant-policy.js'
-import type { ReadLease } from './read-lease.js'
+import { IN_USE, type ReadLease } from './read-lease.js'
 import type { RunningReplica } from './running-replica.js'
-import { leaseOnStopped, type SleepingLease, sleepingLease } from './sleeping-file.js'
 import type { StandingLeases } from './standing-leases.js'
-
-/** The minimum read rate for a follower or a sleeping replica to request a read lease. Below this rate, a lease is not worth the extra messages. */
-export const IN_USE = { reads: 2, withinMs: 60_000 } as const
 
 type Components = Pick<DatabaseComponents, 'coordinator' | 'reader' | 'replicas'>
 
@@ -105,24 +101,6 @@ export class ReplicaLeases {
     if (!isLeader) throw notLeader(this.#name)
     await this.#lead(replica, deadline)
     return this.standing.mayRead('leader')
-  }
-
-  /** Returns a lease on the file of a sleeping replica. If `weak` reads are frequent, the lease is kept for later reads. */
-  async asleep(consistency: Consistency): Promise<SleepingLease | undefined> {
-    const [components, name, { standing }] = [this.#components, this.#name, this]
-    if (consistency !== 'weak') return sleepingLease(components, name, consistency)
-    const proven = { untilMs: monotonicMs() }
-    const prove = async (): Promise<(Members & { readonly lease: SleepingLease }) | undefined> => {
-      const lease = await sleepingLease(components, name, consistency)
-      return lease && { lease, ...this.#membersOf(lease.stopped) }
-    }
-    const stands = standing.basis('asleep') !== undefined
-    const { stopped } = components.coordinator.ownReplica(name)
-    const lease = stands
-      ? await leaseOnStopped(components, name, { stopped, ...proven })
-      : (await (this.#isInUse() ? standing.sleep(prove) : prove()))?.lease
-    if (stands && lease === undefined) standing.end()
-    return lease && { ...lease, ...(standing.basis('asleep') ?? proven) }
   }
 
   /** Returns the data version that a follower's file must have to use a read lease. Returns undefined if the leader cannot grant a lease now. */

@@ -18,6 +18,8 @@ const TICKS_PER_PERIOD = 8
 const REQUESTS_PER_PERIOD = 4
 /** The maximum random delay before requesting a recalled lease again, as a fraction of `periodMs`. The maximum doubles with each retry. */
 const FIRST_PAUSE_SHARE = 1 / 200
+/** How long a read waits for promises that only later reads need, as a fraction of `periodMs`. */
+const OPTIONAL_WAIT_SHARE = 1 / 20
 
 /** What the leases need from their node. */
 export interface StandingLeasesComponents {
@@ -112,6 +114,14 @@ export class StandingLeases {
     }
     if (isDecided() && id !== undefined) return id
     throw noLease(name)
+  }
+
+  /** Requests a lease unless this node has one in any state, and waits briefly for it. The promises may also come later, or never. */
+  async request(name: string, terms: Terms): Promise<void> {
+    if (this.#core.holder.has(name)) return
+    this.dispatch({ type: 'wanted', name, terms })
+    const isDecided = (): boolean => this.held(name) !== undefined || !this.#core.holder.has(name)
+    await this.#waitFor(isDecided, OPTIONAL_WAIT_SHARE * this.config.periodMs)
   }
 
   /** Whether a follower may still hold a lease that this node granted. If so, this node must not write. */

@@ -2,8 +2,7 @@ import { closeSync, openSync, readSync } from 'node:fs'
 import { DATABASE_HEADER, type Deadline } from '@dbcluster/base'
 import type { DatabaseRecord, JsonRows, RowsResult, StopRecord } from '@dbcluster/protocol'
 import type { DatabaseComponents } from '../components.js'
-import { mayReadAsleep } from '../integrity.js'
-import { leaseOnStopped } from '../leases/sleeping-file.js'
+import { isSameStop, type SleeperFiles } from '../integrity.js'
 import { positionOf } from '../positions.js'
 import { mayHaveCommitsInLog } from '../upgrader.js'
 import type { ReadRequest } from './answer-read.js'
@@ -18,27 +17,31 @@ export interface Sleeper {
 /**
  * Why a sleeping file gives no result. The database then gets an ordinary read.
  * - `damaged`: the file fails its checksum, and was not mended. `woken`: the replica has started during the read.
- * - `lease`: the stop record is not that of the last stop, or the file lacks whole pages.
- * - `unreadable`: the header cannot be read, or only rqlited can give the rows.
+ * - `unreadable`: the read has found damage, or only rqlited can give the rows.
  */
-export type SleeperDecline = 'damaged' | 'woken' | 'lease' | 'unreadable'
+export type SleeperDecline = 'damaged' | 'woken' | 'unreadable'
 
 /**
- * Reads the files of many sleeping replicas, each once. It keeps no file open, and needs no `LocalDatabase`.
+ * Reads the files of many sleeping replicas, each once. It keeps few files open, and needs no `LocalDatabase`.
  * A wake does not wait for such a read, but makes its result void.
  */
 export class StoppedFiles {
   readonly #components: DatabaseComponents
+  readonly #files: SleeperFiles
   /** The data version of each file that was read. A file keeps it for as long as its stop record holds. */
   readonly #versions = new WeakMap<StopRecord, number>()
   /** Each read opens the file again, so a file without views is asked for them only once. */
   readonly #schemas = new WeakMap<StopRecord, { hasNoViews?: boolean }>()
 
-  constructor(components: DatabaseComponents) {
+  constructor(components: DatabaseComponents, files: SleeperFiles) {
     this.#components = components
+    this.#files = files
   }
 
-  /** Whether a position is the end of the run in which this replica has stopped. It needs no proof of sleep: that position had one. */
+  /**
+   * Whether a position is the end of the run in which this replica has stopped. It needs no proof of sleep: that position had one.
+   * It verifies nothing either. A damaged version differs from the caller's, and {@link read} follows.
+   */
   isAt({ record, stopped }: Sleeper, position: string): boolean {
     if (!position.endsWith(`/${stopped.run}`)) return false
     const version = this.#versions.get(stopped) ?? this.#readVersion({ record, stopped })
@@ -54,15 +57,20 @@ export class StoppedFiles {
     { since, request, deadline }: { since: string; request: ReadRequest | undefined; deadline: Deadline },
   ): Promise<ReadSince<JsonRows | RowsResult> | SleeperDecline> {
     const { reader, coordinator } = this.#components
-    const { record, stopped } = sleeper
+    const { record } = sleeper
     const { name } = record
-    if (!(await mayReadAsleep(this.#components, name))) return 'damaged'
-    const lease = await leaseOnStopped(this.#components, name, { stopped, untilMs: 0 })
-    if (lease === undefined) return 'lease'
-    const version = this.#readVersion(sleeper)
-    if (version === undefined) return 'unreadable'
+    const opened = await this.#files.open(name)
+    if (opened === undefined) return 'damaged'
+    const { stopped, file } = opened
+    if (!isSameStop(stopped, sleeper.stopped) || !this.#files.isCurrent(name, opened)) return 'woken'
+    let version: number
+    try {
+      version = reader.applicationId(file)
+    } catch {
+      return 'unreadable'
+    }
+    this.#versions.set(stopped, version)
     if (request === undefined) return { position: positionOf(record, version, stopped.run) }
-    const isImmutable = !mayHaveCommitsInLog(stopped)
     const released = {
       get aborted() {
         return coordinator.ownReplica(name).stopped !== stopped
@@ -73,7 +81,7 @@ export class StoppedFiles {
     const answer = await readLongWay(reader, {
       ...request,
       deadline,
-      lease: { released, file: { isImmutable, isReadOnce: true, ...lease.file } },
+      lease: { released, file: { isReadOnce: true, ...file } },
       since: { position: since, record, run: stopped.run, versionNow: () => version, schema },
     }).catch((error: unknown) => {
       if (!released.aborted) throw error

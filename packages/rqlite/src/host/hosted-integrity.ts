@@ -1,10 +1,8 @@
 import { join } from 'node:path'
-import { LruMap } from '@dbcluster/base'
 import type { Logger } from '@dbcluster/protocol'
 import PQueue from 'p-queue'
 import type { ReplicaLogs } from '../history/replica-logs.js'
 import { collectState, type LogPosition } from '../history/state-at.js'
-import { checksumNow } from '../integrity/checksum.js'
 import type { CopyAtRequest, ReplicaIntegrity, VerifyRequest } from '../integrity/replica-integrity.js'
 import { hasChecksums, verifySleeper } from '../integrity/sleeping-files.js'
 import { readStopFile } from '../integrity/stop-file.js'
@@ -19,11 +17,6 @@ import { hasOpenSnapshot } from './snapshots/take-snapshot.js'
 import type { TaskQueues } from './task-queues.js'
 import { viewOf } from './view-of.js'
 
-/** A sleeping file up to this size is verified before reads. That blocks the node for less than a millisecond. */
-const READ_CHECK_MAX_BYTES = 1024 * 1024
-/** While reads go on, an unchanged file is verified again after this time. */
-const READ_CHECK_HOLDS_MS = 10_000
-const READ_CHECKS_REMEMBERED = 1_000
 /** A node that returns after an upgrade may have to give all its replicas their checksums. */
 const FIRST_CHECKSUMS_AT_ONCE = 4
 
@@ -43,7 +36,8 @@ interface Components {
 export class HostedIntegrity implements ReplicaIntegrity {
   readonly #components: Components
   readonly #firstChecksums = new PQueue({ concurrency: FIRST_CHECKSUMS_AT_ONCE })
-  readonly #readChecks = new LruMap<{ readonly version: string; readonly untilMs: number }>(READ_CHECKS_REMEMBERED)
+  /** The first verifications in progress, by stop. A read of a replica that has just fallen asleep waits for the one that has begun. */
+  readonly #firsts = new Map<string, Promise<Verified | undefined>>()
 
   constructor(components: Components) {
     this.#components = components
@@ -57,7 +51,11 @@ export class HostedIntegrity implements ReplicaIntegrity {
           signal.aborted ? undefined : Promise.reject(error),
         ),
       )
-    return stopped !== undefined && stopped.checksum === undefined ? this.#firstChecksums.add(verify) : verify()
+    if (stopped === undefined || stopped.checksum !== undefined) return verify()
+    const key = `${name} ${stopped.clusterId} ${stopped.run}`
+    const first = this.#firsts.get(key) ?? this.#firstChecksums.add(verify).finally(() => this.#firsts.delete(key))
+    this.#firsts.set(key, first)
+    return first
   }
 
   /** As {@link verify}, for a task that has the replica's turn. */
@@ -76,22 +74,6 @@ export class HostedIntegrity implements ReplicaIntegrity {
       this.verifyInTurn({ name, stopped: (await readStopFile(join(this.#components.dataDir, name)))?.record })
     const { damage, mended } = (await verify().catch(() => undefined)) ?? {}
     return (damage === undefined || damage.kind === 'state') && mended !== DAMAGED_FRAME
-  }
-
-  mayRead(name: string, checksum: number): boolean {
-    const { database, wal } = replicaFiles(join(this.#components.dataDir, name))
-    const found = statOf(database)
-    if (found === undefined || bytesOf(wal) > 0) return false
-    if (found.size > READ_CHECK_MAX_BYTES) return true
-    const [version, known] = [`${checksum} ${found.ino} ${found.ctimeMs}`, this.#readChecks.get(name)]
-    if (known?.version === version && performance.now() < known.untilMs) return true
-    try {
-      if (checksumNow(database, true) !== checksum) return false
-    } catch {
-      return true // This process lacks descriptors or memory, which the read reports.
-    }
-    this.#readChecks.set(name, { version, untilMs: performance.now() + READ_CHECK_HOLDS_MS })
-    return true
   }
 
   async copyAt(name: string, { at, to, foreignKeys, signal }: CopyAtRequest): Promise<LogPosition | undefined> {

@@ -29,7 +29,7 @@ export const checksumOf = async (path: string, { isSqlite = false, signal }: How
 }
 
 /** As {@link checksumOf}, but it blocks this process. */
-export const checksumNow = (path: string, isSqlite: boolean): number | undefined => {
+const checksumNow = (path: string, isSqlite: boolean): number | undefined => {
   try {
     const content = readFileSync(path)
     return crc32(isSqlite ? withCommonHeader(content) : content)

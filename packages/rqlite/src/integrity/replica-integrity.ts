@@ -27,8 +27,6 @@ export interface ReplicaIntegrity {
    * @throws Error if this process cannot read or write the files
    */
   verify(request: VerifyRequest): Promise<Verified | undefined>
-  /** Whether the file of a sleeping replica may be read. It is false only for a small file that lacks this checksum. */
-  mayRead(name: string, checksum: number): boolean
   /**
    * Builds the state of an awake replica at a committed entry, from its snapshot and its log. Its rqlited need not run.
    * @returns the position of its snapshot if that is later. There is no copy then

@@ -6,6 +6,7 @@ import { describeReadsAsleep } from '../suites/reads-asleep.js'
 import { describeSleepOnDemand } from '../suites/sleep-on-demand.js'
 import { describeStolenPorts } from '../suites/stolen-ports.js'
 import { describeStores } from '../suites/stores.js'
+import { describeVerifiedReads } from '../suites/verified-reads.js'
 import { deleteAll } from '../support/rows.js'
 
 /** Three nodes and a gateway whose databases sleep when they are told to. */
@@ -20,6 +21,7 @@ afterAll(() => cluster?.stop())
 const the = (): TestCluster => cluster
 
 describeReadsAsleep(the)
+describeVerifiedReads(the)
 
 describe('without other databases', () => {
   beforeEach(() => deleteAll(cluster))

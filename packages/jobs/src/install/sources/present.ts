@@ -131,6 +131,6 @@ const copySmallSleeper = async (
   return databases
     .get(name)
     .whileAsleep('strong', async ({ file, stopped }) =>
-      (await copySmallFile(file.path, { to, asImage: true })) ? stopped.lastIndex : undefined,
+      (await copySmallFile(file, { to, asImage: true })) ? stopped.lastIndex : undefined,
     )
 }

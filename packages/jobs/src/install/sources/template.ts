@@ -24,6 +24,6 @@ export const copyTemplate = async (node: Components, name: string, to: string): 
   const lease = await leaseOnTemplate(node, name)
   if (lease === undefined) return false
   // A start of rqlited may remove the file. The usual way reports any lasting error.
-  const isCopied = await copySmallFile(lease.file.path, { to, asImage: true }).catch(() => false)
+  const isCopied = await copySmallFile(lease.file, { to, asImage: true }).catch(() => false)
   return isCopied && !lease.released.aborted
 }
