@@ -4,8 +4,8 @@ import { fileURLToPath } from 'node:url'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const turbo = fileURLToPath(new URL('../../../node_modules/turbo/bin/turbo', import.meta.url))
-const commands = ['migrate', 'many', 'size', 'large', 'customers', 'replace', 'scrub', 'collect', 'traffic'].some(
-  (name) => process.argv.includes(name),
+const commands = ['migrate', 'many', 'size', 'large', 'customers', 'replace', 'scrub', 'collect'].some((name) =>
+  process.argv.includes(name),
 )
   ? ['./apps/cli']
   : []

@@ -34,10 +34,12 @@ export const benchApplication = async (rounds: number, values: ApplicationValues
     const rows = await measure(sides, config)
     const isSpoilt = ({ errors, times }: Row): boolean => times.count === 0 || (errors.size > 0 && !config.hasCustomers)
     if (rows.some(isSpoilt)) process.exitCode = 1
-    const notes = [...rows.flatMap(errorsOf), ...(await check(sides))].join('\n')
-    const method = `rqlite ${(await bareBinary()).version}, \`${optionsOf(config)}\`.\n`
-    return [tableOf(rows), notes, method].filter((part) => part !== '').join('\n\n')
+    const notes = [...rows.flatMap(errorsOf), ...(await check(sides))]
+    // Before the systems stop, because it can take minutes to delete the files of many customers.
+    process.stdout.write(`${tableOf(rows)}\n\n${notes.length === 0 ? '' : `${notes.join('\n')}\n\n`}`)
+    return `rqlite ${(await bareBinary()).version}, \`${optionsOf(config)}\`.\n`
   } finally {
+    progress('the systems stop')
     await Promise.all(started.map((system) => system[Symbol.asyncDispose]()))
   }
 }
@@ -80,7 +82,7 @@ const measure = async (sides: readonly Side[], config: ApplicationConfig): Promi
       cost: one.processorMs / Number(limit?.processorMs),
       toBare: median(one.rates.map((rate, round) => rate / Number(bare?.rates[round]))),
     }))
-    progress(tableOf(added))
+    if (config.kinds.length > 1) progress(`\n${tableOf(added)}`)
     rows.push(...added)
   }
   return rows

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process'
 import { setTimeout as pause } from 'node:timers/promises'
 import { eventually } from '@dbcluster/testkit'
-import { Network } from './customers/network.js'
 import { directoryOf, processorMsOf } from './customers/run.js'
+import { type IdleValues, openIdleNetwork, SCHEMA, startWithCustomers } from './idle-network.js'
 import { format } from './many/many-report.js'
 import { progress } from './many/progress.js'
 import { findPostgres, type Postgres, startPostgres } from './postgres.js'
@@ -10,8 +10,6 @@ import { processTree } from './processor-time.js'
 import { markdownTable } from './report.js'
 import { proportionalMemoryOf } from './resident.js'
 import { OptionError, positive, positiveInteger } from './throughput/options.js'
-import { App, SCHEMA } from './traffic/app.js'
-import { settingsOf, type TrafficValues } from './traffic/options.js'
 
 /** Autovacuum needs 100 s to visit 1,000 databases once. */
 const DEFAULT_SECONDS = '120'
@@ -24,18 +22,16 @@ const MEGABYTE = 1_000_000
 type Servers = Postgres['servers']
 
 /** What many idle databases cost on three nodes, and on three servers of PostgreSQL. Each is a copy of the same template. */
-export const benchAsleep = async (runs: number, values: TrafficValues): Promise<string> => {
+export const benchAsleep = async (runs: number, values: IdleValues): Promise<string> => {
   const databases = positiveInteger('databases', values.databases ?? runs)
   const idleMs = 1_000 * positive('seconds', values.seconds ?? DEFAULT_SECONDS)
   if (findPostgres() === undefined) throw new OptionError('asleep needs PostgreSQL: install it, and run this again')
-  const directory = directoryOf({})
-  await using network = await Network.open(directory, settingsOf(false, directory), { places: 'default' })
+  await using network = await openIdleNetwork(directoryOf({}), false)
   await using postgres = await startPostgres(MAX_CONNECTIONS)
   progress('creating the databases of PostgreSQL')
   await fill(postgres, databases)
   progress('signing the customers up')
-  await network.start()
-  await new App(network.node(0).url, network.key, databases).prepare()
+  await startWithCustomers(network, databases)
   progress('resting, and then measuring')
   await pause(REST_MS)
   const [ours, theirs] = await Promise.all([costOf(network.running, idleMs), costOf(postgres.servers, idleMs)])

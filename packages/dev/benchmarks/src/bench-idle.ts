@@ -1,13 +1,13 @@
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import { Network } from './customers/network.js'
+import type { Network } from './customers/network.js'
 import { directoryOf, processorMsOf } from './customers/run.js'
+import { type IdleValues, openIdleNetwork, startWithCustomers } from './idle-network.js'
 import { progress } from './many/progress.js'
 import { processorTimeMs } from './processor-time.js'
 import { markdownTable } from './report.js'
+import { inGroups } from './throughput/clusters.js'
 import { positive, positiveInteger } from './throughput/options.js'
-import { App } from './traffic/app.js'
-import { settingsOf, type TrafficValues } from './traffic/options.js'
 
 /** Go collects the garbage of each rqlited every two minutes, so a shorter time could miss that. */
 const DEFAULT_SECONDS = '120'
@@ -16,14 +16,12 @@ const REST_MS = 90_000
 const TARGET = 2
 
 /** What many idle awake databases cost, beside a network that has one. */
-export const benchIdle = async (runs: number, values: TrafficValues): Promise<string> => {
+export const benchIdle = async (runs: number, values: IdleValues): Promise<string> => {
   const databases = positiveInteger('databases', values.databases ?? runs)
   const idleMs = 1_000 * positive('seconds', values.seconds ?? DEFAULT_SECONDS)
   const directory = directoryOf(values)
-  const open = (name: string): Promise<Network> => {
-    const sets = [...settingsOf(values.init === true, join(directory, name)), 'database.hibernation_timeout=1h']
-    return Network.open(join(directory, name), sets, { places: 'default' })
-  }
+  const open = (name: string): Promise<Network> =>
+    openIdleNetwork(join(directory, name), values.init === true, ['database.hibernation_timeout=1h'])
   await using one = await open('one')
   await wake(one, 1)
   await using many = await open('many')
@@ -49,10 +47,10 @@ export const benchIdle = async (runs: number, values: TrafficValues): Promise<st
 
 const wake = async (network: Network, databases: number): Promise<void> => {
   progress(`waking ${databases}`)
-  await network.start()
-  const app = new App(network.node(0).url, network.key, databases)
-  await app.prepare()
-  await app.wakeAll()
+  await inGroups(await startWithCustomers(network, databases), async (name) => {
+    const database = await network.client(network.node(0)).database(name, { open: false })
+    await database.execute('UPDATE items SET edits = edits + 1 WHERE id = 1')
+  })
 }
 
 const percentOf = async (network: Network, idleMs: number): Promise<Record<'awake' | 'nodes' | 'all', number>> => {

@@ -1,6 +1,5 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { bareBinary } from '@dbcluster/testkit'
-import { asleepRow } from './many/asleep.js'
 import { joinsRow } from './many/joins.js'
 import { libsqlRow } from './many/libsql.js'
 import { ManyFleet } from './many/many-fleet.js'
@@ -45,11 +44,7 @@ const measure = async (config: ManyConfig): Promise<string> => {
     )
   const first = await measureParts({ libsql: libsqlRow(fleet) })
   const points = await sweep(fleet, planSweep(config))
-  const last = await measureParts({
-    joins: joinsRow(fleet),
-    asleep: asleepRow(fleet),
-    migrate: migrateRow(fleet),
-  })
+  const last = await measureParts({ joins: joinsRow(fleet), migrate: migrateRow(fleet) })
   const results = [...first, ...last]
   if ([...results, ...points].some(({ failure }) => failure !== undefined)) process.exitCode = 1
   return [

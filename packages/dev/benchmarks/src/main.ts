@@ -6,7 +6,6 @@ import { benchBlob } from './bench-blob.js'
 import { benchBranch } from './bench-branch.js'
 import { benchCollect } from './bench-collect.js'
 import { benchCostly } from './bench-costly.js'
-import { benchCrowd } from './bench-crowd.js'
 import { benchCustomers } from './bench-customers.js'
 import { benchFailover } from './bench-failover.js'
 import { benchFlood } from './bench-flood.js'
@@ -29,12 +28,11 @@ import { benchStore, STORE_OPTIONS, STORE_USAGE } from './bench-store.js'
 import { benchSync, SYNC_USAGE } from './bench-sync.js'
 import { benchThroughput } from './bench-throughput.js'
 import { benchTls } from './bench-tls.js'
-import { benchTraffic } from './bench-traffic.js'
 import { benchTransfers } from './bench-transfers.js'
 import { benchUsage } from './bench-usage.js'
 import { benchVectors } from './bench-vectors.js'
-import { benchWakes } from './bench-wakes.js'
 import { CUSTOMERS_OPTIONS, CUSTOMERS_USAGE } from './customers/run.js'
+import { IDLE_OPTIONS, IDLE_USAGE } from './idle-network.js'
 import { LIFE_OPTIONS, LIFE_USAGE } from './life/options.js'
 import { describeMachine } from './machine.js'
 import { MANY_OPTIONS, MANY_USAGE } from './many/options.js'
@@ -44,17 +42,15 @@ import { SIZE_OPTIONS, SIZE_USAGE } from './size/options.js'
 import { OptionError, positiveInteger, THROUGHPUT_OPTIONS } from './throughput/options.js'
 import { TARGETS } from './throughput/targets.js'
 import { WORKLOADS } from './throughput/workloads.js'
-import { TRAFFIC_OPTIONS, TRAFFIC_USAGE } from './traffic/options.js'
 
 const BENCHMARKS = {
   application: {
     run: benchApplication,
     runs: 5,
-    what: "an application's requests beside the limit, rqlite and PostgreSQL",
+    what: 'requests to awake databases or sleeping customers, beside the limit, rqlite and PostgreSQL',
   },
   life: { run: benchLife, runs: 5, what: 'a sign-up, a first write, a wake and a repair, with the targets' },
   mixed: { run: benchMixed, runs: 3, what: 'reads and writes over many databases, and failovers, with the targets' },
-  traffic: { run: benchTraffic, runs: 1_000, what: 'requests at a fixed rate to so many sleeping customers' },
   idle: { run: benchIdle, runs: 300, what: 'the processor time of so many idle awake databases beside one' },
   asleep: {
     run: benchAsleep,
@@ -76,13 +72,7 @@ const BENCHMARKS = {
   live: { run: benchLive, runs: 50, what: '1,000 waiting streams, and the time to an event, with the targets' },
   sync: { run: benchSync, runs: 200, what: 'embedded replicas of 1 and 200 MB, with the targets' },
   vectors: { run: benchVectors, runs: 20, what: 'a search of 10,000 vectors beside the scan of libSQL' },
-  wakes: { run: benchWakes, runs: 3, what: 'writes to twenty sleeping databases at once' },
   scale: { run: benchScale, runs: 5, what: 'what 10,000 sleeping replicas cost their node, with the targets for it' },
-  crowd: {
-    run: benchCrowd,
-    runs: 1_000,
-    what: 'a write to each of so many real databases, with few places to be awake',
-  },
   customers: {
     run: benchCustomers,
     runs: 100_000,
@@ -141,7 +131,7 @@ ${LIFE_USAGE}
 
 ${MIXED_USAGE}
 
-${TRAFFIC_USAGE}
+${IDLE_USAGE}
 
 ${MANY_USAGE}
 
@@ -152,11 +142,6 @@ ${LARGE_USAGE}
 ${STORE_USAGE}
 
 ${SYNC_USAGE}
-
-Of crowd:
-  --databases N     the same as --runs
-  --profile DIR     writes CPU profiles of the nodes there
-  --max-awake N     places on each node (20); each port range has five times as many ports
 
 ${CUSTOMERS_USAGE}
 
@@ -194,7 +179,6 @@ const main = async (): Promise<void> => {
     options: {
       runs: { type: 'string' },
       rounds: { type: 'string' },
-      'max-awake': { type: 'string' },
       help: { type: 'boolean', short: 'h' },
       ...THROUGHPUT_OPTIONS,
       ...SCALE_OPTIONS,
@@ -206,7 +190,7 @@ const main = async (): Promise<void> => {
       ...LARGE_OPTIONS,
       ...STORE_OPTIONS,
       ...CUSTOMERS_OPTIONS,
-      ...TRAFFIC_OPTIONS,
+      ...IDLE_OPTIONS,
     },
     allowPositionals: true,
   })

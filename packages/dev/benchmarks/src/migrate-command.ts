@@ -38,12 +38,12 @@ export const migrateOne = async (
 
 /**
  * Runs `dbcluster migrate` to its end.
- * @param kill when the command gets SIGKILL: after this number of migrated databases, or at this signal
+ * @param kill when the command gets SIGKILL: after this number of migrated databases
  */
 export const runMigrate = async (
   cluster: Pick<TestCluster, 'directory' | 'key'>,
   options: readonly string[],
-  kill?: number | AbortSignal,
+  kill?: number,
 ) => {
   const args = ['migrate', FOLDER, ...options]
   const sinceMs = performance.now()
@@ -53,7 +53,6 @@ export const runMigrate = async (
     stdio: ['ignore', 'pipe', 'inherit'],
   })
   const closed = once(child, 'close') as Promise<[number | null, string | null]>
-  if (typeof kill === 'object') kill.addEventListener('abort', () => child.kill('SIGKILL'))
   let migrated = 0
   const lines: string[] = []
   for await (const line of createInterface({ input: child.stdout })) {

@@ -1,17 +1,7 @@
 import { eventually, type TestCluster } from '@dbcluster/testkit'
 
-/** Databases that are worked on side by side. */
-const LANES = 2
 const LIMIT_MS = 60_000
-export const STATEMENTS = ['CREATE TABLE rows (n INTEGER PRIMARY KEY)', 'INSERT INTO rows VALUES (1)']
-
-/** Does the same for each database, for two at a time. */
-export const inLanes = async (names: readonly string[], work: (name: string) => Promise<unknown>): Promise<void> => {
-  const lane = async (first: number): Promise<void> => {
-    for (const [at, name] of names.entries()) if (at % LANES === first) await work(name)
-  }
-  await Promise.all(Array.from({ length: LANES }, (_, first) => lane(first)))
-}
+const STATEMENTS = ['CREATE TABLE rows (n INTEGER PRIMARY KEY)', 'INSERT INTO rows VALUES (1)']
 
 /** A database with one row. */
 export const make = async ({ http }: TestCluster, database: string): Promise<void> => {

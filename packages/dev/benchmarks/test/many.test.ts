@@ -12,19 +12,19 @@ const HEADING = { title: 'reads', unit: 'reads/s', target: { min: 0.7 } }
 
 test('without options, all parts run with the counts of the targets', () => {
   const config = manyConfig(3, {})
-  expect(config).toMatchObject({ awake: 100, sleepers: 1_000, beside: [1, 20, 60], migrations: 200, runs: 3 })
-  expect(config.parts).toHaveLength(5)
+  expect(config).toMatchObject({ awake: 100, beside: [1, 20, 60], migrations: 200, runs: 3 })
+  expect(config.parts).toHaveLength(4)
 })
 
 test('parts run in the order that shares their databases', () => {
-  const config = manyConfig(1, { parts: 'asleep,joins,libsql', awake: '60', seconds: '0.5' })
-  expect(config).toMatchObject({ parts: ['libsql', 'joins', 'asleep'], awake: 60, seconds: 0.5 })
+  const config = manyConfig(1, { parts: 'migrate,joins,libsql', awake: '60', seconds: '0.5' })
+  expect(config).toMatchObject({ parts: ['libsql', 'joins', 'migrate'], awake: 60, seconds: 0.5 })
 })
 
 test.each([
   ['parts', 'joins,nap', '--parts nap: there are libsql, beside'],
   ['awake', '0', '--awake 0: a positive integer'],
-  ['sleepers', '1.5', '--sleepers 1.5: a positive integer'],
+  ['migrations', '1.5', '--migrations 1.5: a positive integer'],
   ['beside', '20,x', '--beside x: a positive integer'],
   ['migrations', '', '--migrations : a positive integer'],
   ['seconds', 'Infinity', '--seconds Infinity: a positive number'],

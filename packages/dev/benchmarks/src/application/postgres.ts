@@ -1,3 +1,5 @@
+import { execFileSync } from 'node:child_process'
+import { eventually } from '@dbcluster/testkit'
 import type pg from 'pg'
 import { CONNECTIONS_PER_DATABASE, startPostgres } from '../postgres.js'
 import { inGroups } from '../throughput/clusters.js'
@@ -17,14 +19,23 @@ export const postgresWith = async (names: readonly string[], config: Application
   const { admin } = postgres
   const schema = schemaOf(config, 'SERIAL PRIMARY KEY').join(';')
   const pools = names.map((name) => (hasCustomers ? admin : postgres.connect(name)))
+  const setFsync = async (value: 'on' | 'off'): Promise<void> => {
+    await admin.query(`ALTER SYSTEM SET fsync = ${value}`)
+    await admin.query('SELECT pg_reload_conf()')
+    await eventually(`fsync is ${value}`, async () => (await admin.query('SHOW fsync')).rows[0].fsync === value)
+  }
   const fill = async (): Promise<void> => {
+    // Each new index would wait for the disk.
+    await setFsync('off')
     await inGroups([...names.entries()], async ([at, name]) => {
       await admin.query(`CREATE ${hasCustomers ? 'SCHEMA' : 'DATABASE'} ${name}`)
       await pools[at]?.query(hasCustomers ? `SET LOCAL search_path = ${name};${schema}` : schema)
     })
     // Otherwise autovacuum and the checkpointer would do this during the turns.
-    for (const pool of new Set(pools)) await pool.query('VACUUM ANALYZE')
+    for (const pool of new Set(pools)) await pool.query('ANALYZE')
     await admin.query('CHECKPOINT')
+    await setFsync('on')
+    execFileSync('sync', ['--file-system', postgres.servers[0]?.dataDir ?? ''])
   }
   return {
     databases: pools.map((pool, at) => overPostgres(pool, hasCustomers ? names[at] : undefined)),

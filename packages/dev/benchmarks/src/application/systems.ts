@@ -31,6 +31,7 @@ const DEFAULT_DATABASES_MAX = 500
 /** The timeout of `dbcluster init`, and the default interval. Test clusters check more often. */
 const CUSTOMER_SETS = ['database.hibernation_timeout=15m', 'discovery.health_check_interval=10s']
 const TEMPLATE = 'template'
+const SIGN_UPS_AT_ONCE = 48
 const PROGRESS_EVERY = 1_000
 
 const namesOf = ({ databases }: ApplicationConfig): readonly string[] =>
@@ -67,10 +68,11 @@ const signUp = async ({ nodes, key }: TestCluster, names: readonly string[]): Pr
       postForJson(`${nodes[at % NODES]?.url}/v1/database/${route}`, body, { 'x-api-key': key }),
     )
   await send(0, 'hibernate', { database: TEMPLATE })
-  await inGroups([...names.entries()], async ([at, database]) => {
+  const create = async ([at, database]: readonly [number, string]): Promise<void> => {
     await send(at, 'create', { database, from: TEMPLATE, wake: false, owner: database })
     if ((at + 1) % PROGRESS_EVERY === 0) progress(`  ${at + 1} customers have signed up`)
-  })
+  }
+  await inGroups([...names.entries()], create, SIGN_UPS_AT_ONCE)
 }
 
 const overLimit = ({ urls, pids, stop }: Limit, config: ApplicationConfig): System => {

@@ -8,6 +8,7 @@ import type { Run } from './run.js'
 export const TEMPLATE = 'template'
 /** One of so many customers writes. */
 const WRITERS_EVERY = 100
+const SCHEMA = ['CREATE TABLE t (n INTEGER PRIMARY KEY, name TEXT)', "INSERT INTO t VALUES (0, '')"]
 const LANES = { signUp: 48, write: 6, read: 48 }
 const PROGRESS_EVERY_MS = 15_000
 /** After so many failures in a row, a step gives up. */
@@ -16,11 +17,11 @@ const FAILURES_MAX = 100
 export const nameOf = (customer: number): string => `customer-${customer}`
 
 /** Creates the template, unless it exists, and puts it to sleep. */
-export const makeTemplate = async (network: Network): Promise<void> => {
+export const makeTemplate = async (network: Network, schema = SCHEMA): Promise<void> => {
   const client = network.client(network.node(0))
   if ((await client.databases.list({ prefix: TEMPLATE })).length > 0) return
   const template = await client.database(TEMPLATE, { open: false })
-  await template.transaction(['CREATE TABLE t (n INTEGER PRIMARY KEY, name TEXT)', "INSERT INTO t VALUES (0, '')"])
+  await template.transaction(schema)
   await eventually('the template sleeps', () => template.hibernate().then(() => true))
 }
 

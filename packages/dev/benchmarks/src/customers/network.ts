@@ -35,8 +35,6 @@ const SETS = [
 export interface NetworkInit {
   /** `default` gives each node the default `max_awake` and as many ports as the default ranges have. @default few */
   readonly places?: 'few' | 'default'
-  /** The node program of another release, until a node is started with another one. */
-  readonly program?: string | undefined
 }
 
 /** What stays the same over all starts of a network. */
@@ -53,12 +51,11 @@ export class Network implements AsyncDisposable {
   readonly #directory: string
   readonly #plan: Plan
   readonly #nodes: readonly TestNode[]
-  readonly #program: string | undefined
   readonly #clients = new Map<TestNode, Client>()
 
   /** Starts no node. @param sets further settings of each node */
   static async open(directory: string, sets: readonly string[] = [], init: NetworkInit = {}): Promise<Network> {
-    const { places = 'few', program } = init
+    const { places = 'few' } = init
     const file = join(directory, 'plan.json')
     if (!existsSync(file)) {
       const ranges = await findPortRanges(1 + 2 * NODES, PORTS_PER_RANGE[places])
@@ -68,11 +65,10 @@ export class Network implements AsyncDisposable {
       writeFileSync(file, JSON.stringify(plan), { mode: 0o600 })
     }
     const all = places === 'few' ? [`database.max_awake=${MAX_AWAKE}`, ...sets] : sets
-    return new Network(directory, JSON.parse(readFileSync(file, 'utf8')) as Plan, all, program)
+    return new Network(directory, JSON.parse(readFileSync(file, 'utf8')) as Plan, all)
   }
 
-  private constructor(directory: string, plan: Plan, sets: readonly string[], program: string | undefined) {
-    this.#program = program
+  private constructor(directory: string, plan: Plan, sets: readonly string[]) {
     this.#directory = directory
     this.#plan = plan
     this.#nodes = Array.from({ length: NODES }, (_, index) => {
@@ -106,7 +102,7 @@ export class Network implements AsyncDisposable {
   /** Starts all nodes, or founds the network. Resolves when they are members and connected. */
   async start(): Promise<void> {
     const known = this.#nodes.filter(({ index }) => existsSync(this.#configFile(index)))
-    await Promise.all(known.filter(({ running }) => !running).map((node) => node.start(this.#program)))
+    await Promise.all(known.filter(({ running }) => !running).map((node) => node.start()))
     if (known.length === 0) for (let index = 0; index < FIRST_NODES; index += 1) await this.add(index)
     const { running } = this
     for (const node of running) {
@@ -139,7 +135,7 @@ export class Network implements AsyncDisposable {
     for (const file of node === founder ? [] : ['network.key', 'cluster.key'])
       copyFileSync(join(founder.dataDir, 'keys', file), join(node.dataDir, 'keys', file))
     writeFileSync(this.#configFile(index), text)
-    await node.start(this.#program)
+    await node.start()
   }
 
   /** Leaves a node out of later starts. */

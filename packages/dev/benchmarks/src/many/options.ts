@@ -2,17 +2,16 @@ import { resolve } from 'node:path'
 import { chosen, OptionError, positive, positiveInteger, refuseOthers } from '../throughput/options.js'
 
 /** Later parts use the databases of earlier ones. */
-const PARTS = ['libsql', 'beside', 'joins', 'asleep', 'migrate'] as const
+const PARTS = ['libsql', 'beside', 'joins', 'migrate'] as const
 /** What can be measured by itself. */
 export type ManyPart = (typeof PARTS)[number]
 
-const DEFAULTS = { awake: '100', sleepers: '1000', beside: '1,20,60', migrations: '200', seconds: '4' }
+const DEFAULTS = { awake: '100', beside: '1,20,60', migrations: '200', seconds: '4' }
 
 /** Options of the command line, as `parseArgs` takes them. */
 export const MANY_OPTIONS = {
   parts: { type: 'string' },
   awake: { type: 'string' },
-  sleepers: { type: 'string' },
   beside: { type: 'string' },
   migrations: { type: 'string' },
   seconds: { type: 'string' },
@@ -25,7 +24,6 @@ export const MANY_OPTIONS = {
 export const MANY_USAGE = `Of many, which exits with 1 when a part fails:
   --parts ${PARTS.join(',')}
   --awake N         databases of the part joins (${DEFAULTS.awake})
-  --sleepers N      databases of the part asleep, each with its own token (${DEFAULTS.sleepers})
   --beside N,N      databases and bare clusters of the part beside (${DEFAULTS.beside})
   --migrations N    databases of the part migrate (${DEFAULTS.migrations})
   --seconds N       the measured time of each turn (${DEFAULTS.seconds})
@@ -40,7 +38,6 @@ export type ManyValues = { readonly [K in keyof typeof MANY_OPTIONS]?: string }
 export interface ManyConfig {
   readonly parts: readonly ManyPart[]
   readonly awake: number
-  readonly sleepers: number
   readonly beside: readonly number[]
   readonly migrations: number
   readonly seconds: number
@@ -63,7 +60,6 @@ export const manyConfig = (runs: number, values: ManyValues): ManyConfig => {
   return {
     parts: chosen('parts', PARTS, given.parts),
     awake: positiveInteger('awake', given.awake),
-    sleepers: positiveInteger('sleepers', given.sleepers),
     beside: given.beside.split(',').map((text) => positiveInteger('beside', text)),
     migrations: positiveInteger('migrations', given.migrations),
     seconds: positive('seconds', given.seconds),

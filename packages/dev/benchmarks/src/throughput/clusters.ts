@@ -124,9 +124,13 @@ export const withBare = async (count: number, work: (bare: readonly BareCluster[
 }
 
 /** Works on a few items at a time. After a failure it starts no further item, waits for the running ones, and throws. */
-export const inGroups = async <Item>(items: readonly Item[], work: (item: Item) => Promise<void>): Promise<void> => {
+export const inGroups = async <Item>(
+  items: readonly Item[],
+  work: (item: Item) => Promise<void>,
+  atOnce = STARTS_AT_ONCE,
+): Promise<void> => {
   const queue = [...items]
-  const lanes = Array.from({ length: STARTS_AT_ONCE }, async () => {
+  const lanes = Array.from({ length: atOnce }, async () => {
     try {
       while (queue.length > 0) await work(queue.shift() as Item)
     } finally {
