@@ -56,6 +56,7 @@ export {
 } from './sqlite/wal/frames.js'
 export { appendCommit, emptyFrameIndex, type FrameIndex, indexFrames, readOwnWal } from './sqlite/wal/own-wal.js'
 export { addFrames, readWalIndex, type WalIndex } from './sqlite/wal/shared-index.js'
+export { readSoundPage } from './sqlite/wal/sound-page.js'
 export { suggest } from './suggest.js'
 export { replaceDurably, syncLocalPath, syncPath } from './sync-files.js'
 export { unlessMissing } from './unless-missing.js'

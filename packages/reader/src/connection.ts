@@ -5,7 +5,7 @@ import type { JsonRows } from '@dbcluster/protocol'
 import { DatabaseSync, type DatabaseSyncInstance, type StatementSyncInstance } from '@photostructure/sqlite'
 import { type ExactStatement, ExactStatements, keyOf } from './exact-statements.js'
 import { ReadFailure } from './read-failure.js'
-import { isSleeping, stampOf, verifyNow } from './sleeping-files.js'
+import { isSleeping, stampOf, verifyFrames, verifyNow } from './sleeping-files.js'
 import type { DatabaseFile, ReadStatement, ResultLimits } from './types.js'
 import { boundArguments } from './values.js'
 
@@ -18,6 +18,9 @@ const TRIES_MAX = 3
 /** How long SQLite waits for a lock: rqlited holds one for moments, when it opens or closes the file. */
 const BUSY_TIMEOUT_MS = 2_000
 
+/** SQLite then indexes the log in its own memory. Its checkpoint at the close fails on the read-only file, but would sync the log first. */
+const WITHOUT_SHARED_INDEX = 'PRAGMA locking_mode=EXCLUSIVE; PRAGMA synchronous=OFF'
+
 interface Prepared extends ExactStatement {
   readonly rowsMax: number
 }
@@ -29,6 +32,8 @@ export class Connection {
   readonly #inode: number
   /** Of a file with a checksum, from before it was verified. */
   readonly #stamp: string | undefined
+  /** The same of its write-ahead log, if the state has frames. */
+  readonly #walStamp: string | undefined
   readonly #valueMaxBytes: number
   readonly #version: StatementSyncInstance
   readonly #begin: StatementSyncInstance
@@ -43,23 +48,28 @@ export class Connection {
    * Opens the file. Its rqlited must have answered a query before: until then it may still replace the file.
    * A file with a checksum is read whole first. `FileReader.verify` does that for a large one without blocking.
    * @param valueMaxBytes values and results beyond this fail with `bytes`
+   * @param earlier the last connection to this path. Its pass over the main file still counts if that is unchanged
    * @throws ReadFailure `moved` when the file is not there, or not the file that rqlited writes; `damaged`
    */
-  constructor(file: DatabaseFile, valueMaxBytes: number) {
+  constructor(file: DatabaseFile, valueMaxBytes: number, earlier?: Connection) {
     this.file = file
     if (isSleeping(file)) {
       this.#stamp = stampOf(file.path).stamp
-      verifyNow(file)
+      if (earlier?.file.checksum !== file.checksum || earlier.#stamp !== this.#stamp) verifyNow(file)
     }
+    // SQLite would stop at a damaged frame without an error, and would delete a log without a sound commit.
+    if (file.frames) this.#walStamp = verifyFrames(file)
     this.#inode = inodeOf(file.path)
     this.#valueMaxBytes = valueMaxBytes
     this.#database = open(file, valueMaxBytes)
     this.#statements = new ExactStatements(this.#database)
     try {
+      if (file.frames) this.#database.exec(WITHOUT_SHARED_INDEX)
       // Only a read opens the write-ahead log. Without one this file is not, or no longer, the file that rqlited writes.
       const [mode] = this.#row('PRAGMA journal_mode')
       this.#row('SELECT count(*) FROM sqlite_schema')
       if ((mode !== 'wal' && !file.isImmutable) || inodeOf(file.path) !== this.#inode) throw movedError(file)
+      if (file.frames) verifyFrames(file, this.#walStamp)
       this.#version = this.#database.prepare('PRAGMA schema_version')
       this.#begin = this.#database.prepare('BEGIN')
       // COMMIT would fail after a read that met a damaged page.
@@ -75,6 +85,7 @@ export class Connection {
   isCurrent(): boolean {
     try {
       const { path } = this.file
+      if (this.#walStamp !== undefined && stampOf(`${path}-wal`).stamp !== this.#walStamp) return false
       return this.#stamp === undefined ? inodeOf(path) === this.#inode : stampOf(path).stamp === this.#stamp
     } catch {
       return false
@@ -186,9 +197,10 @@ export const checkWalIndex = (path: string): void => {
   }
 }
 
-const open = ({ path, isImmutable }: DatabaseFile, valueMaxBytes: number): DatabaseSyncInstance => {
+const open = ({ path, isImmutable, frames }: DatabaseFile, valueMaxBytes: number): DatabaseSyncInstance => {
+  const options = frames ? 'vfs=unix-none&mode=ro' : isImmutable && 'immutable=1'
   try {
-    return new DatabaseSync(isImmutable ? `${pathToFileURL(path)}?immutable=1` : path, {
+    return new DatabaseSync(options ? `${pathToFileURL(path)}?${options}` : path, {
       readOnly: true,
       // That mode only restricts writes, and would refuse some schemas that rqlited accepts.
       defensive: false,

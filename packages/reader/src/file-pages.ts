@@ -14,7 +14,9 @@ import {
   type WalIndex,
 } from '@dbcluster/base'
 import { ReadFailure } from './read-failure.js'
+import { SleeperWal } from './sleeper-wal.js'
 import { mismatch } from './sleeping-files.js'
+import type { DatabaseFile } from './types.js'
 
 /** The part of a write-ahead log that belongs to one state of its database. */
 export type LogState = Pick<WalIndex, 'commits' | 'frames' | 'pages' | 'salts'>
@@ -25,7 +27,7 @@ const NO_LOG: WalIndex = { commits: 0, frames: 0, pages: 0, salts: '', copied: 0
  * The pages of a database at one commit, while rqlited goes on writing. All connections in WebAssembly read through it.
  * It takes no lock. Commits only append to the write-ahead log, but a checkpoint may overwrite the pages. So what was read counts only
  * after a check: {@link isIntact} for one synchronous read, and that of `MarkedPages` for a view.
- * The file of a sleeper does not change. Each page is compared with its checksum instead.
+ * Nothing overwrites the pages of a sleeper. Each page and each frame is compared with its checksum instead.
  *
  * The process must keep no native connection to the file open: closing a descriptor would drop its locks.
  */
@@ -41,6 +43,7 @@ export class FilePages {
   isDamaged = false
   readonly #path: string
   readonly #sums: PageSums | undefined
+  readonly #sleeperWal: SleeperWal | undefined
   readonly #checksFrames: boolean
   readonly #descriptors: number[] = []
   readonly #main: number
@@ -50,6 +53,18 @@ export class FilePages {
   #state: LogState = NO_LOG
   #wal: Wal | undefined
 
+  /** Opens one state of a sleeper. @throws ReadFailure `damaged`, `moved`; the system's error */
+  static ofSleeper({ path, frames }: DatabaseFile, sums: PageSums): FilePages {
+    const pages = new FilePages(path, false, sums)
+    try {
+      if (pages.showFrames(frames)) return pages
+      throw mismatch(path)
+    } catch (error) {
+      pages.close()
+      throw error
+    }
+  }
+
   /**
    * It has no pages before {@link refresh} or {@link moveTo}.
    * @param checksFrames whether each frame is compared with the index. A long job then ends as soon as the log starts over
@@ -58,6 +73,7 @@ export class FilePages {
    */
   constructor(path: string, checksFrames = false, sums?: PageSums) {
     this.#sums = sums
+    this.#sleeperWal = sums && new SleeperWal(path)
     this.#checksFrames = checksFrames
     this.#path = path
     try {
@@ -110,12 +126,19 @@ export class FilePages {
       this.#wal = { descriptor: this.#files.log, pageBytes, salts }
       if (!addFrames(this.#files.index, { from, to: frames }, this.#frames)) return false
     }
-    const pages = frames === 0 ? this.#sums?.sums.length : state.pages
-    this.bytes = pages === undefined ? fstatSync(this.#main).size : pages * pageBytes
-    if (!this.readPage(1, this.header)) return false
-    this.version += 1
-    showAsVersion(this.header, this.version)
-    return true
+    return this.#show(frames === 0 ? fstatSync(this.#main).size : state.pages * pageBytes)
+  }
+
+  /** Of a sleeper: shows the state with so many frames from now on. @returns false if it is damaged */
+  showFrames(frames = 0): boolean {
+    const [wal, { sums }] = [this.#sleeperWal as SleeperWal, this.#sums as PageSums]
+    if (this.version > 0 && frames === (wal.index?.frames ?? 0)) return !this.isDamaged
+    return this.#verify(() => wal.moveTo(frames)) && this.#show((wal.index?.pages ?? sums.length) * this.pageBytes)
+  }
+
+  /** The frames of a sleeper's state, if it has any. */
+  get sleeperFrames(): SleeperWal['index'] {
+    return this.#sleeperWal?.index
   }
 
   /** Whether no page was damaged, and no checkpoint has overwritten one since the last refresh. */
@@ -134,8 +157,10 @@ export class FilePages {
 
   /** Fills `target` with a page as it is stored, or with its beginning. Pages count from 1. @returns false if its frame is gone, or it is damaged */
   readPage(page: number, target: Uint8Array): boolean {
+    const sums = this.#sums
+    if (sums !== undefined)
+      return this.#verify(() => this.#sleeperWal?.readPage(page, target) ?? this.#readSummed(page, target, sums))
     const frame = this.#frames.get(page)
-    if (frame === undefined && this.#sums !== undefined) return this.#readVerified(page, target, this.#sums)
     if (frame === undefined || this.#wal === undefined) return this.#readMain(target, (page - 1) * this.pageBytes)
     if (!this.#checksFrames) return readFramePage(this.#wal, frame, target)
     const found = readFrame(this.#wal, frame, target)
@@ -161,23 +186,37 @@ export class FilePages {
   /** Idempotent. */
   close(): void {
     for (const descriptor of this.#descriptors.splice(0)) closeSync(descriptor)
+    this.#sleeperWal?.close()
   }
 
   #findsLog(): boolean {
     return this.#sums === undefined && existsSync(`${this.#path}-wal`)
   }
 
-  #readVerified(page: number, target: Uint8Array, { sums, pageBytes }: PageSums): boolean {
-    const whole = target.length === pageBytes ? target : Buffer.allocUnsafe(pageBytes)
+  #show(bytes: number): boolean {
+    this.bytes = bytes
+    if (!this.readPage(1, this.header)) return false
+    this.version += 1
+    showAsVersion(this.header, this.version)
+    return true
+  }
+
+  /** Runs a read of a sleeper's files that tells whether they are sound. */
+  #verify(read: () => boolean): boolean {
     try {
-      this.#readMain(whole, (page - 1) * pageBytes)
-      this.isDamaged ||= pageChecksum(page, whole) !== sums[page - 1]
+      this.isDamaged ||= !read()
     } catch (error) {
       if (!isUnreadable(error)) throw error
       this.isDamaged = true
     }
-    if (whole !== target) target.set(whole.subarray(0, target.length))
     return !this.isDamaged
+  }
+
+  #readSummed(page: number, target: Uint8Array, { sums, pageBytes }: PageSums): boolean {
+    const whole = target.length === pageBytes ? target : Buffer.allocUnsafe(pageBytes)
+    this.#readMain(whole, (page - 1) * pageBytes)
+    if (whole !== target) target.set(whole.subarray(0, target.length))
+    return pageChecksum(page, whole) === sums[page - 1]
   }
 
   /** Bytes beyond the end of the file are zeros, as in the native SQLite. */

@@ -40,7 +40,7 @@ export class FileReader {
     this.#budgetMs = init.budgetMs ?? DEFAULT_BUDGET_MS
     this.#needsRealTexts = isOlder(init.writerVersion, '3.53.0')
     this.#scheduler = new ReadScheduler(init)
-    this.views = new PrivateViews(init)
+    this.views = new PrivateViews(init, this.#inline.files.sleeping, (file) => this.#onDamaged(file))
   }
 
   /**
@@ -90,7 +90,7 @@ export class FileReader {
   }
 
   /**
-   * Verifies the whole file of a sleeper, and does not block this process.
+   * Verifies the whole main file of a sleeper, and does not block this process.
    * @returns the file for a native connection, which need not verify it again
    * @throws ReadFailure `damaged`, `unavailable`, `moved`
    */
@@ -104,7 +104,7 @@ export class FileReader {
     }
   }
 
-  /** Calls the listener whenever a read finds that a file does not match its checksum, before that read fails. */
+  /** Calls the listener whenever a read, a view or a command finds that a file does not match its checksum, before that read fails. */
   onDamage(listener: (file: SleepingFile) => void): void {
     this.#damageListeners.add(listener)
   }
@@ -134,7 +134,7 @@ export class FileReader {
       return JSON.parse(rows) as number[][]
     } catch (error) {
       if (error instanceof ReadFailure && error.message.startsWith('no such table')) return []
-      throw error
+      throw this.#noted(file, error)
     }
   }
 

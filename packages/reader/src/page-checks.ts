@@ -21,7 +21,7 @@ export class PageChecks {
   isDamaged(file: DatabaseFile): boolean {
     try {
       const { ino, mtimeMs, size } = statSync(file.path)
-      const version = `${ino} ${mtimeMs}`
+      const version = `${ino} ${mtimeMs} ${file.frames ?? 0}`
       if (size > CHECKED_MAX_BYTES || this.#sound.get(file.path) === version) return false
       if (readOnce(file, { sql: DAMAGED_PAGES, params: [] }, LIMITS).rows !== '[[0]]') return true
       this.#sound.set(file.path, version)

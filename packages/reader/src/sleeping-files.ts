@@ -11,6 +11,7 @@ import {
   writePageSums,
 } from '@dbcluster/base'
 import { ReadFailure } from './read-failure.js'
+import { hasFrames } from './sleeper-wal.js'
 import type { DatabaseFile } from './types.js'
 
 /** The page sums that a process remembers. They take 4 bytes for each page. */
@@ -42,15 +43,17 @@ export class SleepingFiles {
 
   /**
    * The checksums of a file's pages: from memory, from its list, or from the file if that is small.
+   * @param mayBlock whether a large file is read too
    * @returns undefined if the file is large, and has no list yet. {@link verify} gives it one
    * @throws ReadFailure `damaged`, `unavailable`
    */
-  sumsOf(file: SleepingFile): PageSums | undefined {
+  sumsOf(file: SleepingFile, mayBlock = false): PageSums | undefined {
     const { path, checksum } = file
     const known = this.#sums.get(path)
     if (known?.checksum === checksum) return known
     const isSmall = stampOf(path).bytes <= UNLISTED_MAX_BYTES
-    const found = isSmall ? verifyNow(file) : readPageSums(path, checksum)
+    const found =
+      (isSmall ? undefined : readPageSums(path, checksum)) ?? (isSmall || mayBlock ? verifyNow(file) : undefined)
     if (found !== undefined) this.#sums.set(path, { checksum, ...found })
     return found
   }
@@ -111,6 +114,22 @@ export const verifyNow = (file: SleepingFile): PageSums => {
     return matching(file, sumPagesNow(file.path))
   } catch (error) {
     throw failureOf(file.path, error)
+  }
+}
+
+/**
+ * Reads the frames of a sleeper's state, and blocks this process.
+ * @param verified an earlier result for these frames. They are not read again unless the log has changed
+ * @returns the {@link stampOf} its log from before
+ * @throws ReadFailure `damaged`, `unavailable`
+ */
+export const verifyFrames = ({ path, frames = 0 }: DatabaseFile, verified?: string): string => {
+  try {
+    const { stamp } = stampOf(`${path}-wal`)
+    if (stamp === verified || hasFrames(path, frames)) return stamp
+    throw mismatch(`${path}-wal`)
+  } catch (error) {
+    throw failureOf(path, error)
   }
 }
 

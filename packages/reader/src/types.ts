@@ -11,13 +11,18 @@ export interface DatabaseFile {
   readonly tenant?: string
   /** No read with this very object needs newer data than the first one. Reads in the calling process then skip the check for new commits. @default false */
   readonly isFixed?: boolean
-  /** No process writes the file, and it has no commits in a write-ahead log. SQLite then needs no locks, and leaves no `-shm` file of 32 KiB beside it. */
+  /** No process writes the file, and it has no commits in a write-ahead log beyond `frames`. SQLite then needs no locks, and leaves no `-shm` file of 32 KiB beside it. */
   readonly isImmutable?: boolean
   /**
    * Of a sleeper: the checksum of the whole file, as its stop record has it. A read fails with `damaged` rather than use a page that
    * does not match. The file must be immutable. @default the file is not verified
    */
   readonly checksum?: number | undefined
+  /**
+   * Of a sleeper: so many frames of its write-ahead log belong to the state, and `checksum` is that of the main file. Its node may append
+   * further ones at any time. Only a native connection may see those. @default 0: the log is ignored
+   */
+  readonly frames?: number | undefined
   /** It is one of many files that are read once each. A reader process reads it, and closes it again. */
   readonly isReadOnce?: boolean
 }

@@ -122,7 +122,13 @@ class SourceRequest {
     // Without a trail through the write-ahead log, the capture reads the whole file.
     if (job.last.trail === undefined && !(await mayCopy(this.#node, name))) throw fileInUse('it is not verified')
     checkHeld(fresh)
-    const view = reader.views.open({ path, foreignKeys: false, spillDirectory, tenant: splitInternalName(name).app })
+    const view = reader.views.open({
+      path,
+      file: fresh.file,
+      foreignKeys: false,
+      spillDirectory,
+      tenant: splitInternalName(name).app,
+    })
     return capture(view, job).finally(() => view.close())
   }
 

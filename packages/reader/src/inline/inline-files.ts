@@ -5,7 +5,7 @@ import { FilePages } from '../file-pages.js'
 import { FirstOpens } from '../first-opens.js'
 import { openFilesMax } from '../open-files-max.js'
 import { ReadFailure } from '../read-failure.js'
-import { isSleeping, mismatch, type SleepingFile, SleepingFiles } from '../sleeping-files.js'
+import { isSleeping, type SleepingFile, SleepingFiles } from '../sleeping-files.js'
 import type { DatabaseFile } from '../types.js'
 import type { InlineConnection } from './inline-connection.js'
 import { Moves } from './moves.js'
@@ -79,15 +79,7 @@ export class InlineFiles {
   #openVerified(file: SleepingFile): FilePages {
     const sums = this.sleeping.sumsOf(file)
     if (sums === undefined) throw new ReadFailure('moved', `the checksums of the pages of ${file.path} are not ready`)
-    const pages = new FilePages(file.path, false, sums)
-    let isUsable = false
-    try {
-      isUsable = pages.refresh()
-    } finally {
-      if (!isUsable) pages.close()
-    }
-    if (!isUsable) throw mismatch(file.path)
-    return pages
+    return FilePages.ofSleeper(file, sums)
   }
 }
 
@@ -108,7 +100,7 @@ const openPages = ({ path, isImmutable }: DatabaseFile): FilePages => {
 const isFresh = ({ file, pages }: InlineFile, wanted: DatabaseFile): boolean => {
   if (file.run !== wanted.run || file.checksum !== wanted.checksum) return false
   // Pages that match the checksum are right, whichever file they come from.
-  if (isSleeping(wanted)) return true
+  if (isSleeping(wanted)) return pages.showFrames(wanted.frames)
   return file === wanted ? wanted.isFixed === true || pages.refresh() : pages.isCurrent() && pages.refresh()
 }
 

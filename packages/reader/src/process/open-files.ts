@@ -7,6 +7,9 @@ const VALUE_MAX_BYTES = 64 * 1024 * 1024
 /** SQLite's page cache for the file that is being read, and for each of the others. */
 const CACHE_KIB = { current: 2_000, other: 32 } as const
 
+const isSameState = (a: DatabaseFile, b: DatabaseFile): boolean =>
+  a.run === b.run && a.checksum === b.checksum && (a.frames ?? 0) === (b.frames ?? 0)
+
 /** The files that a reader process has open. Opening one costs ten times as much as a short read. The scheduler limits their number. */
 export class OpenFiles {
   readonly #byPath = new Map<string, Connection>()
@@ -27,9 +30,9 @@ export class OpenFiles {
   /** @throws ReadFailure `moved` */
   connect(file: DatabaseFile): Connection {
     let connection = this.#byPath.get(file.path)
-    if (connection?.file.run !== file.run || connection.file.checksum !== file.checksum || !connection.isCurrent()) {
+    if (connection === undefined || !isSameState(connection.file, file) || !connection.isCurrent()) {
       this.close(file.path)
-      connection = new Connection(file, VALUE_MAX_BYTES)
+      connection = new Connection(file, VALUE_MAX_BYTES, connection)
       this.#byPath.set(file.path, connection)
       this.#firstOpens.onOpened(file.path)
     }

@@ -78,8 +78,8 @@ export class ReaderProcess extends PoolProcess<ReaderMethods> {
     const { channel } = this.child
     this.#sinceMs = performance.now()
     for (const { file } of batch.map(({ read }) => read)) {
-      // Such a read takes no lock and leaves the file closed, so rqlited need not wait for it.
-      if (file.isReadOnce !== true || file.isImmutable !== true) this.#files.set(file.path, true)
+      // Such a read takes no lock and leaves the file closed, so rqlited need not wait for it. A fold must, because SQLite opens the log by its name.
+      if (file.isReadOnce !== true || file.isImmutable !== true || file.frames) this.#files.set(file.path, true)
     }
     for (const job of batch) {
       this.#lastId += 1

@@ -2,8 +2,9 @@ import { randomUUID } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { TurnBudget } from '../inline/turn-budget.js'
 import type { ProcessEnd } from '../process/pool-process.js'
+import type { DatabaseFile } from '../types.js'
 import type { InlineView, InlineViews, Moved } from './inline/inline-views.js'
-import type { Mark } from './marked-pages.js'
+import { isMismatch, type Mark } from './marked-pages.js'
 import type { ViewResponse } from './messages.js'
 import type { ViewJob, ViewResult, ViewSource, ViewStep } from './types.js'
 import { ViewFailure } from './view-failure.js'
@@ -45,6 +46,8 @@ export interface ViewComponents {
   readonly scheduler: ViewScheduler
   readonly inline: InlineViews
   readonly turn: TurnBudget
+  /** Takes a sleeper that does not match its checksums. */
+  readonly onDamage: (file: DatabaseFile) => void
 }
 
 /** A view whose connection is only a cache. If its job is costly, or its process is busy or gone, another process builds it again. */
@@ -116,8 +119,9 @@ export class PooledView implements PrivateView {
         if (wasLost) throw new ViewFailure(reason, `its process ${response.what}`)
         wasLost = true
       } else if (response.type === 'failure') {
-        const { reason, message, step } = response
-        if (reason !== 'moved' || tries >= MOVED.triesMax) throw new ViewFailure(reason, message, step)
+        const failure = new ViewFailure(response.reason, response.message, response.step)
+        if (isMismatch(failure)) this.#components.onDamage(this.#init.file as DatabaseFile)
+        if (failure.reason !== 'moved' || tries >= MOVED.triesMax) throw failure
         await pause(MOVED.pauseMs)
       }
     }

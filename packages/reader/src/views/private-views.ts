@@ -2,6 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { DEFAULT_BUDGET_MS } from '../inline/budget.js'
 import { TurnBudget } from '../inline/turn-budget.js'
 import type { ReaderPoolInit } from '../process/process-pool.js'
+import type { SleepingFiles } from '../sleeping-files.js'
 import { Commands } from './commands/commands.js'
 import type { CommandJob, CommandResult } from './commands/types.js'
 import { InlineViews } from './inline/inline-views.js'
@@ -22,15 +23,16 @@ export class PrivateViews {
   /** By path. Each resolves when its checkpoint is over. */
   readonly #checkpoints = new Map<string, Promise<void>>()
 
-  constructor(init: ReaderPoolInit) {
+  constructor(init: ReaderPoolInit, sleeping: SleepingFiles, onDamage: ViewComponents['onDamage']) {
     // Views do not wait behind reads, because their transactions may hold a write lock.
     const turn = new TurnBudget()
     this.#components = {
       scheduler: new ViewScheduler(init),
-      inline: new InlineViews(init.budgetMs ?? DEFAULT_BUDGET_MS),
+      inline: new InlineViews(init.budgetMs ?? DEFAULT_BUDGET_MS, (file) => sleeping.sumsOf(file)),
       turn,
+      onDamage,
     }
-    this.#commands = new Commands(this.#components.scheduler)
+    this.#commands = new Commands(this.#components)
   }
 
   /** Opens a view. That costs nothing until its first job. The caller must close it. */

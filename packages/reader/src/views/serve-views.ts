@@ -1,10 +1,11 @@
 import { LruMap, type Watched } from '@dbcluster/base'
 import { OVERRUN_EXIT_CODE, systemHasMemory } from '../process/pool-process.js'
+import { SleepingFiles } from '../sleeping-files.js'
 import { loadModule } from '../wasm/instance.js'
 import { KeptConnections } from './commands/kept-connections.js'
 import { ViewConnection } from './engine/view-connection.js'
 import { ViewEngine } from './engine/view-engine.js'
-import { MarkedPages } from './marked-pages.js'
+import { MarkedPages, type SumsOf } from './marked-pages.js'
 import type { Failed, ViewMethods, ViewResponse } from './messages.js'
 import { ViewFailure } from './view-failure.js'
 
@@ -20,7 +21,9 @@ export const serveViews = (watched: Watched): ViewMethods => {
   const onEvict = (view: ViewConnection): void => view.close()
   const reading = new LruMap(OPEN_MAX.reading, { onEvict })
   const writing = new LruMap(OPEN_MAX.writing, { onEvict })
-  const commands = new KeptConnections(engine)
+  const sleeping = new SleepingFiles()
+  const sumsOf: SumsOf = (file) => sleeping.sumsOf(file, true)
+  const commands = new KeptConnections(engine, sumsOf)
 
   const take = (id: string): ViewConnection | undefined => {
     const view = reading.peek(id) ?? writing.peek(id)
@@ -51,7 +54,7 @@ export const serveViews = (watched: Watched): ViewMethods => {
     let view = take(id)
     const work = (): ViewResponse => {
       if (build !== undefined) {
-        marked = new MarkedPages(build.source.path, build.mark)
+        marked = new MarkedPages(build.source, sumsOf, build.mark)
         view = new ViewConnection(engine, marked, build.source)
       }
       if (view === undefined) return { type: 'unknown' }

@@ -1,11 +1,13 @@
 import type { RowsResult, SqlArgument } from '@dbcluster/protocol'
-import type { ResultLimits } from '../types.js'
+import type { DatabaseFile, ResultLimits } from '../types.js'
 import type { Captured, CaptureJob } from './capture/capture-pages.js'
 
 /** The database that a view shows. */
 export interface ViewSource {
   /** Absolute path of `db.sqlite`. */
   readonly path: string
+  /** The file at that path. With a checksum, the view shows exactly that state of a sleeper, and verifies it. @default its last commit */
+  readonly file?: DatabaseFile
   /** Whether the view enforces foreign keys. */
   readonly foreignKeys: boolean
   /** Takes the private pages that do not fit in memory, in files without a name. */

@@ -4,7 +4,8 @@
  * - `rows`, `bytes`: the result is larger than its limit.
  * - `memory`: the job took too much memory or stack.
  * - `size`: the private pages are many times larger than the database. `disk`: the disk has no room for them.
- * - `large`: the database is too large for a command. `damaged`: SQLite has reported a fault that no statement explains.
+ * - `large`: the database is too large for a command.
+ * - `damaged`: a sleeper does not match its checksums, or SQLite has reported a fault that no statement of a command explains.
  * - `outdated`: others have written, and a checkpoint has overwritten the pages that the view showed.
  * - `moved`: rqlited is changing or replacing the file, or the view was closed.
  * - `unsupported`: views cannot read this file.

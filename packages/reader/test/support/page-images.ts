@@ -9,7 +9,7 @@ export type { Mark }
 export const viewImage = (path: string, mark?: Mark): { bytes: Buffer; mark: Mark } | string => {
   let marked: MarkedPages | undefined
   try {
-    marked = new MarkedPages(path, mark)
+    marked = new MarkedPages({ path }, () => undefined, mark)
     const { pages } = marked
     const [bytes, size] = [Buffer.alloc(pages.bytes), pages.pageBytes]
     for (let at = 0; at < bytes.length; at += size)

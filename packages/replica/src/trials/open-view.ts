@@ -16,6 +16,7 @@ export const openView = async (
   const tenant = splitInternalName(database.name).app
   return reader.views.open({
     path: file.path,
+    file,
     foreignKeys,
     spillDirectory: transfersDirectory,
     tenant,

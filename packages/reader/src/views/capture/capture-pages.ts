@@ -69,7 +69,7 @@ const capture = (
   const source = new ClientPages(view.file, header)
   // If the caller has lost the result of a capture, the hashes are ahead of its log. All pages are new then.
   const knownSize = hashes.sequence === last.sequence ? last.size : 0
-  const written = last.trail && pagesSince(view.path, last.trail, view.marked.mark)
+  const written = last.trail && pagesSince(view.path, last.trail, view.marked)
   const rewritten = view.file.writtenBlocks().map((block) => block + 1)
   const numbers = written ? candidates(source, [1, ...written, ...rewritten], knownSize) : candidates(source, [], 0)
 

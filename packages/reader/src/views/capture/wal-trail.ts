@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs'
 import { readFrame, type Wal, type WalFrame, withWal } from '@dbcluster/base'
-import type { Mark } from '../marked-pages.js'
+import type { Mark, MarkedPages } from '../marked-pages.js'
 
 /** Beyond so many frames or pages, a trail ends. Comparing the whole file costs little more then. */
 const LENGTH_MAX = 20_000
@@ -15,16 +15,27 @@ export interface WalTrail {
   readonly frames: number
   readonly commits: number
   readonly pages: readonly number[]
+  /** Such a trail is not followed. The frames of a sleeper stay until a fold, which changes the stamp. */
+  readonly isOfSleeper?: boolean
 }
 
 /** Begins a trail at a mark. Undefined if the log may still have frames from before the mark, which would be counted twice. */
-export const beginTrail = (path: string, { stamp, log: { salts, frames, commits } }: Mark): WalTrail | undefined => {
+export const beginTrail = (path: string, { stamp, log, isOfSleeper }: Mark): WalTrail | undefined => {
+  const { salts, frames, commits } = log
+  if (isOfSleeper) return { identity: '', stamp, salts, frames, commits, pages: [], isOfSleeper }
   if (frames === 0 && (statSync(`${path}-wal`, { throwIfNoEntry: false })?.size ?? 0) > 0) return undefined
   return { identity: identityOf(path), stamp, salts, frames, commits, pages: [] }
 }
 
 /** The pages that were written between the beginning of a trail and a mark. Undefined if a checkpoint has taken unread frames. */
-export const pagesSince = (path: string, trail: WalTrail, { stamp, log }: Mark): readonly number[] | undefined => {
+export const pagesSince = (path: string, trail: WalTrail, marked: MarkedPages): readonly number[] | undefined => {
+  const { stamp, log, isOfSleeper } = marked.mark
+  if (isOfSleeper || trail.isOfSleeper) {
+    const isSameLog = trail.frames === 0 || (trail.salts === log.salts && trail.frames <= log.frames)
+    if (stamp !== trail.stamp || !isSameLog) return undefined
+    const newest = [...(marked.pages.sleeperFrames?.newest ?? [])]
+    return [...trail.pages, ...newest.flatMap(([page, frame]) => (frame < trail.frames ? [] : [page]))]
+  }
   // A new file counts its commits from 0 too.
   if (identityOf(path) !== trail.identity || (stamp !== trail.stamp && trail.commits === 0)) return undefined
   const followed = followWal(path, trail, log.frames)
@@ -40,6 +51,7 @@ export const followWal = (
   trail: WalTrail,
   framesMax = Number.POSITIVE_INFINITY,
 ): WalTrail | undefined => {
+  if (trail.isOfSleeper) return trail
   try {
     return withWal(`${path}-wal`, (wal) => follow(wal, trail, framesMax))
   } catch {

@@ -1,7 +1,7 @@
 import { DATABASE_HEADER, diffPage, type FileChanges, journalModeBytes, withCommonHeader } from '@dbcluster/base'
 import type { FilePages } from '../../file-pages.js'
 import type { SqliteFile } from '../../wasm/file-system.js'
-import { moved } from '../marked-pages.js'
+import { unreadable } from '../marked-pages.js'
 import { ViewFailure } from '../view-failure.js'
 
 /** The main file of a command's connection: the pages of a database, and on top of them those that one command has written. */
@@ -68,7 +68,7 @@ export class ChangedFile implements SqliteFile {
 
   #readBase(page: number, target: Uint8Array): Uint8Array {
     if ((page - 1) * this.#pages.pageBytes >= this.#pages.bytes) return target.fill(0)
-    if (!this.#pages.readPage(page, target)) throw moved()
+    if (!this.#pages.readPage(page, target)) throw unreadable(this.#pages)
     // rqlited sets this mode when it opens a file.
     if (page === 1) target.set(journalModeBytes('wal'), DATABASE_HEADER.journalModeAt)
     return target

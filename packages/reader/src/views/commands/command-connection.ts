@@ -4,7 +4,7 @@ import type { Pointer } from '../../wasm/c-api.js'
 import { execute } from '../../wasm/statements.js'
 import type { ViewEngine, ViewWork } from '../engine/view-engine.js'
 import { lastError, SqliteError } from '../engine/view-statements.js'
-import { MarkedPages, moved } from '../marked-pages.js'
+import { MarkedPages, moved, type SumsOf } from '../marked-pages.js'
 import { PrivateFile } from '../private-file.js'
 import { ViewFailure } from '../view-failure.js'
 import { ChangedFile } from './changed-file.js'
@@ -43,20 +43,21 @@ export class CommandConnection implements ViewWork {
   #failure: unknown
   #untilMs = 0
 
-  /** @throws ViewFailure `moved` */
-  constructor(engine: ViewEngine, { file, foreignKeys, spillDirectory, limits }: CommandJob) {
+  /** @throws ViewFailure `moved`, `damaged` */
+  constructor(engine: ViewEngine, { file, foreignKeys, spillDirectory, limits }: CommandJob, sumsOf: SumsOf) {
     this.#engine = engine
     this.#source = { file, foreignKeys, spillDirectory, limits }
-    this.#marked = new MarkedPages(file.path)
+    this.#marked = new MarkedPages({ path: file.path, file }, sumsOf)
     this.#file = new ChangedFile(this.#marked.pages)
   }
 
-  /** Moves to the file's last commit. @returns false unless that is what the last command has left */
+  /** Moves to the job's state of the file. @returns false unless that is what the last command has left */
   follows({ file, foreignKeys }: CommandJob): boolean {
-    if (file.run !== this.#source.file.run || foreignKeys !== this.#source.foreignKeys) return false
+    const { run, checksum } = this.#source.file
+    if (file.run !== run || file.checksum !== checksum || foreignKeys !== this.#source.foreignKeys) return false
     try {
       if (!this.#marked.pages.isCurrent()) return false
-      this.#marked.moveToPresent()
+      this.#marked.moveOn(file)
       return this.#file.header === this.#header
     } catch {
       return false

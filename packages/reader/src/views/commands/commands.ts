@@ -1,4 +1,6 @@
 import { LruMap } from '@dbcluster/base'
+import { isMismatch } from '../marked-pages.js'
+import type { ViewComponents } from '../private-view.js'
 import { ViewFailure } from '../view-failure.js'
 import { GRACE_MS, type ViewProcess, type ViewScheduler } from '../view-scheduler.js'
 import type { CommandJob, CommandResult } from './types.js'
@@ -10,19 +12,44 @@ const HOMES_MAX = 4_096
 export class Commands {
   readonly #scheduler: ViewScheduler
   readonly #homes = new LruMap<ViewProcess>(HOMES_MAX)
+  readonly #onDamage: ViewComponents['onDamage']
+  /** The commands in progress whose file has not been released. */
+  readonly #current = new Set<CommandJob>()
 
-  constructor(scheduler: ViewScheduler) {
+  constructor({ scheduler, onDamage }: ViewComponents) {
     this.#scheduler = scheduler
+    this.#onDamage = onDamage
   }
 
   /** Nothing is tried twice. @throws ViewFailure; the reason of the signal, if it is aborted before a process is free */
   async run(job: CommandJob, signal?: AbortSignal): Promise<CommandResult> {
+    this.#current.add(job)
+    try {
+      return await this.#send(job, signal)
+    } catch (error) {
+      if (!isMismatch(error)) throw error
+      // After a release, a fold may have changed the file.
+      if (!this.#current.has(job)) throw new ViewFailure('moved', 'its file was released')
+      this.#onDamage(job.file)
+      throw error
+    } finally {
+      this.#current.delete(job)
+    }
+  }
+
+  /** Closes the connection to a file. It holds no lock, so nobody waits for that. */
+  release(path: string): void {
+    for (const job of this.#current) if (job.file.path === path) this.#current.delete(job)
+    this.#disconnect(path)
+  }
+
+  async #send(job: CommandJob, signal?: AbortSignal): Promise<CommandResult> {
     const [scheduler, { path, tenant }] = [this.#scheduler, job.file]
     const process = await scheduler.acquire({ tenant, path, home: this.#homes.get(path), view: job })
     let timer: NodeJS.Timeout | undefined
     try {
       signal?.throwIfAborted()
-      if (this.#homes.peek(path) !== process) this.release(path)
+      if (this.#homes.peek(path) !== process) this.#disconnect(path)
       this.#homes.set(path, process)
       const running = process.child.channel.request('execute', job)
       process.child.channel.flush()
@@ -45,8 +72,7 @@ export class Commands {
     }
   }
 
-  /** Closes the connection to a file. It holds no lock, so nobody waits for that. */
-  release(path: string): void {
+  #disconnect(path: string): void {
     this.#homes.peek(path)?.child.channel.notify('close', path)
     this.#homes.delete(path)
   }

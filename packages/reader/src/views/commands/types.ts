@@ -19,7 +19,7 @@ export interface Command {
   readonly returnsRows: boolean
 }
 
-/** A command for the last commit of a file that nobody writes meanwhile. */
+/** A command for one state of a sleeper, or for the last commit of a file that nobody writes meanwhile. */
 export interface CommandJob extends Omit<ViewSource, 'path'> {
   readonly file: DatabaseFile
   readonly command: Command

@@ -2,7 +2,7 @@ import { isUtf8Database } from '@dbcluster/base'
 import { type Times, timed } from '../../times.js'
 import type { Pointer } from '../../wasm/c-api.js'
 import { capturePages } from '../capture/capture-pages.js'
-import { type MarkedPages, moved } from '../marked-pages.js'
+import { type MarkedPages, unreadable } from '../marked-pages.js'
 import { PrivateFile, type PrivateFileInit } from '../private-file.js'
 import type { ViewJob, ViewOutcome, ViewResult, ViewSource, ViewStep } from '../types.js'
 import { ViewFailure } from '../view-failure.js'
@@ -44,7 +44,7 @@ export class ViewConnection implements ViewWork {
     if (!isUtf8Database(marked.pages.header)) throw new ViewFailure('unsupported', 'the database is not in UTF-8')
     const { pageBytes, bytes } = marked.pages
     const read = (block: number, target: Uint8Array): void => {
-      if (!marked.pages.read(target, block * pageBytes)) throw moved()
+      if (!marked.pages.read(target, block * pageBytes)) throw unreadable(marked.pages)
     }
     this.#file = this.#privateFile({ blockBytes: pageBytes, base: { bytes, read } })
     engine.work = this

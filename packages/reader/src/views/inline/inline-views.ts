@@ -5,7 +5,7 @@ import { InlineEngine } from '../../inline/inline-engine.js'
 import { INLINE_MAX, KEPT_MAX_BYTES, PREPARE_MS } from '../../inline/inline-reads.js'
 import { type MoveReason, Moves } from '../../inline/moves.js'
 import { loadModule } from '../../wasm/instance.js'
-import { type Mark, moved } from '../marked-pages.js'
+import { type Mark, moved, type SumsOf } from '../marked-pages.js'
 import type { ViewJob, ViewOutcome, ViewResult, ViewSource, ViewStep } from '../types.js'
 import { ViewFailure } from '../view-failure.js'
 import { KeptView } from './kept-view.js'
@@ -36,6 +36,7 @@ export interface Moved {
 /** Runs the jobs of views in the calling process, under the budget of reads. Every call is synchronous, and any failure moves the view. */
 export class InlineViews {
   readonly #budgetMs: number
+  readonly #sumsOf: SumsOf
   readonly #forms = new Forms()
   readonly #open = new Set<InlineView>()
   /** The oldest is the first. */
@@ -45,7 +46,8 @@ export class InlineViews {
   #module: WebAssembly.Module | undefined
   #engine: InlineEngine | undefined
 
-  constructor(budgetMs: number) {
+  constructor(budgetMs: number, sumsOf: SumsOf) {
+    this.#sumsOf = sumsOf
     this.#budgetMs = budgetMs
   }
 
@@ -90,21 +92,20 @@ export class InlineViews {
   }
 
   #begin(view: InlineView): MoveReason | undefined {
-    const { path, foreignKeys } = view.source
+    const { path } = view.source
     const moves = this.#moves.get(path)
     const skipped = moves?.skip()
     if (skipped !== undefined) return skipped
     if ((this.#engine?.keptBytes ?? 0) > KEPT_MAX_BYTES) this.#discardEngine()
     this.#module ??= loadModule('views')
     this.#engine ??= new InlineEngine(this.#module)
-    for (const idle of this.#idle)
-      if (idle.source.path === path && idle.source.foreignKeys === foreignKeys) view.kept = idle
-    view.kept ??= new KeptView(this.#engine, view.source)
+    for (const idle of this.#idle) if (idle.serves(view.source)) view.kept = idle
+    view.kept ??= new KeptView(this.#engine, view.source, this.#sumsOf)
     const { kept } = view
     this.#idle.delete(kept)
     this.#open.add(view)
     this.#engine.begin(Math.max(this.#budgetMs, PREPARE_MS))
-    const failure = kept.begin()
+    const failure = kept.begin(view.source)
     // A schema that was read during a checkpoint may be wrong.
     if (this.#engine.hasReadPages && !kept.file.isIntact()) throw moved()
     if (failure === undefined) {

@@ -4,7 +4,7 @@ import { InlineConnection, type Ready } from '../../inline/inline-connection.js'
 import type { InlineEngine } from '../../inline/inline-engine.js'
 import type { MoveReason } from '../../inline/moves.js'
 import { type Budget, SqliteError, ViewStatements } from '../engine/view-statements.js'
-import { MarkedPages } from '../marked-pages.js'
+import { MarkedPages, moved, type SumsOf } from '../marked-pages.js'
 import type { ViewRows, ViewSource, ViewStep } from '../types.js'
 import { ViewFailure } from '../view-failure.js'
 
@@ -24,11 +24,11 @@ export class KeptView {
   /** Undefined if the database has none. */
   #statistics: unknown
 
-  /** @throws ViewFailure `moved` */
-  constructor(engine: InlineEngine, source: ViewSource) {
+  /** @throws ViewFailure `moved`, `damaged` */
+  constructor(engine: InlineEngine, source: ViewSource, sumsOf: SumsOf) {
     this.engine = engine
     this.source = source
-    this.file = new MarkedPages(source.path)
+    this.file = new MarkedPages(source, sumsOf)
   }
 
   /** Its schema, for {@link Forms}. */
@@ -36,9 +36,18 @@ export class KeptView {
     return (this.#open as { readonly connection: InlineConnection }).connection
   }
 
-  /** Begins a transaction on the file as it is now. @throws ViewFailure `moved` */
-  begin(): MoveReason | undefined {
-    if (this.#open !== undefined) this.file.moveOn()
+  /** Whether it can {@link begin} a view of this source. */
+  serves({ path, foreignKeys, file }: ViewSource): boolean {
+    const own = this.source
+    return own.path === path && own.foreignKeys === foreignKeys && own.file?.checksum === file?.checksum
+  }
+
+  /** Begins a transaction on the file as it is now, or on the state of a sleeper. @throws ViewFailure `moved`, `damaged` */
+  begin({ file }: ViewSource): MoveReason | undefined {
+    if (this.#open !== undefined) {
+      if (file?.checksum === undefined && !this.file.pages.hasLog()) throw moved()
+      this.file.moveOn(file)
+    }
     if (!isUtf8Database(this.file.pages.header)) return 'file'
     if (this.#open?.connection.isOutdated === false) {
       if (!this.connection.begin()) return 'error'
