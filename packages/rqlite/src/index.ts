@@ -32,6 +32,7 @@ export type {
   ReplicaNews,
 } from './host/replica-host.js'
 export { ReplicaSizes } from './host/replica-sizes.js'
+export type { Sleepers } from './host/sleepers.js'
 export type { Damage, Verified } from './integrity/verified.js'
 export { type CommandStatement, type DecodedCommand, decodeCommand } from './internals/command.js'
 export type { RaftPeer } from './internals/raft-peer.js'
@@ -49,3 +50,4 @@ export { createSpawnerHost } from './process/spawner/create-spawner-host.js'
 export { serveSpawner } from './process/spawner/serve-spawner.js'
 export { type Proof, ReplicaProof } from './proof/replica-proof.js'
 export { createReplicaSecurity, type ReplicaSecrets, type ReplicaSecurity } from './security/replica-security.js'
+export type { Delta, SleeperOutcome, SleeperPosition } from './sleeper/deltas.js'

@@ -8,6 +8,9 @@ import { readCommitted } from './history/read-committed.js'
 /** The level from which a sleeping replica has checksums. */
 const CHECKSUMS_LEVEL = 6
 
+/** The level from which a sleeping replica takes deltas, and `stopped.json` has their fields. */
+const DELTAS_LEVEL = 7
+
 /**
  * The `user_version` with which an import below level 4 sealed an empty database. Raft logs may still have that write. Nothing
  * lifts this seal, and a node that finds it deletes the database.
@@ -19,6 +22,9 @@ export const levelOfMark = (mark: unknown): number => (typeof mark === 'number' 
 
 /** Whether the replicas in a data directory of this level get checksums. An older sleeper gets them at its first verification. */
 export const levelHasChecksums = (level: number): boolean => level >= CHECKSUMS_LEVEL
+
+/** Whether the replicas in a data directory of this level take deltas. An older sleeper has its `CurrentTerm` only in its Raft log. */
+export const levelHasDeltas = (level: number): boolean => level >= DELTAS_LEVEL
 
 /** Whether a sleeper has stopped with writes after its snapshot, as earlier releases could. Its two files then differ without damage. */
 export const hasWritesAfterSnapshot = async (

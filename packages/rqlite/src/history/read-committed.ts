@@ -2,6 +2,7 @@ import type { LogEntry, LogRead } from '@dbcluster/protocol'
 import { mayWrite } from '../internals/command.js'
 import { LiveRaftLog, type RaftEntry } from '../internals/live-raft-log.js'
 import { newestSnapshotName } from '../internals/snapshot-files.js'
+import { firstIndexOf, pastEntries } from './past-entries.js'
 import type { LogRange } from './replica-logs.js'
 
 /** Indexes of one log that are known to be committed, and to have no hole. A caller keeps this between reads, which update it. */
@@ -29,7 +30,7 @@ export const readCommitted = (of: CommittedLog, { afterIndex, maxBytes, signal }
   LiveRaftLog.read(of.directory, async (log) => {
     const { directory, appliedIndex, verified = { first: 0, last: 0 } } = of
     const nothing = { firstIndex: appliedIndex + 1, throughIndex: appliedIndex, isComplete: true, entries: [] }
-    const oldest = await log.indexAt(0)
+    const oldest = await firstIndexOf(log, of)
     if (oldest === 0 || oldest > appliedIndex) return nothing
     if (afterIndex >= appliedIndex) return { ...nothing, firstIndex: oldest }
 
@@ -38,7 +39,7 @@ export const readCommitted = (of: CommittedLog, { afterIndex, maxBytes, signal }
     let expected = afterIndex + 1
     const isVerified = (): boolean => batch.first >= verified.first && expected <= verified.last
     const scan = async (): Promise<void> => {
-      for await (const entry of log.entries(expected, signal)) {
+      for await (const entry of pastEntries(log, of, { fromIndex: expected, signal })) {
         if (entry.index > appliedIndex) return
         if (entry.index === snapshot?.index && entry.term !== snapshot.term) continue
         if (entry.index !== expected) batch = new Batch(entry.index, maxBytes)

@@ -11,6 +11,7 @@ import { DAMAGED_FRAME, type Damage, MENDED, TWINS_DIFFER, type Verified } from 
 import { hasUnreadableEntry } from '../internals/live-raft-log.js'
 import { bytesOf, replicaFiles, statOf } from '../internals/replica-files.js'
 import { snapshotMeta, storedSnapshot } from '../internals/snapshot-store.js'
+import type { WrittenFiles } from '../sleeper/written-files.js'
 import { type Hosted, subjectOf } from './hosted.js'
 import type { Snapshots } from './snapshots/snapshots.js'
 import { hasOpenSnapshot } from './snapshots/take-snapshot.js'
@@ -28,6 +29,7 @@ interface Components {
   readonly hosted: ReadonlyMap<string, Hosted>
   readonly tasks: TaskQueues
   readonly snapshots: Snapshots
+  readonly written: WrittenFiles
   readonly logs: Pick<ReplicaLogs, 'replay'>
   readonly releaseFile: (path: string) => Promise<unknown>
 }
@@ -77,10 +79,12 @@ export class HostedIntegrity implements ReplicaIntegrity {
   }
 
   async copyAt(name: string, { at, to, foreignKeys, signal }: CopyAtRequest): Promise<LogPosition | undefined> {
-    const { dataDir, tasks, logs } = this.#components
-    const parts = await tasks.queue(name, (superseded) =>
-      collectState({ directory: join(dataDir, name), at, to, signal: AbortSignal.any([signal, superseded]) }),
-    )
+    const { dataDir, tasks, logs, hosted, written } = this.#components
+    const parts = await tasks.queue(name, async (superseded) => {
+      // The snapshot of a half-done fold is not that of its index.
+      if (!hosted.has(name)) await written.settleIfWritten(name)
+      return collectState({ directory: join(dataDir, name), at, to, signal: AbortSignal.any([signal, superseded]) })
+    })
     if ('ahead' in parts) return parts.ahead
     await logs.replay({ file: to, foreignKeys, entries: parts.entries, signal })
     return undefined
@@ -91,14 +95,17 @@ export class HostedIntegrity implements ReplicaIntegrity {
     expected: NonNullable<VerifyRequest['stopped']>,
     signal?: AbortSignal,
   ): Promise<Verified> {
-    const { dataDir, logger, releaseFile } = this.#components
+    const { dataDir, logger, releaseFile, written } = this.#components
     const directory = join(dataDir, name)
     const stop = await readStopFile(directory).catch((error: { code?: string }) => {
       // The data directory has passed this check, so the level in the file is damaged.
       if (error.code !== 'VERSION_TOO_OLD') throw error
     })
+    const settled = await written.settleIfWritten(name, { stop: stop ?? undefined })
+    if (settled?.damage !== undefined) return { damage: settled.damage }
     if (stop?.record.clusterId !== expected.clusterId || stop.record.run !== expected.run)
       return { damage: { kind: 'state', finding: 'stopped.json is missing, damaged or of an earlier run' } }
+    if (settled !== undefined) return written.verify(name, settled, signal)
     const verified = await verifySleeper(directory, stop, { releaseFile, signal })
     if (verified.mended !== undefined) logger.warn(MENDED, { database: name, finding: verified.mended })
     return verified

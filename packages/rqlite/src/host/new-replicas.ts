@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { syncPath } from '@dbcluster/base'
+import type { WrittenFiles } from '../sleeper/written-files.js'
 import { ReplicaCopies } from './copies/replica-copies.js'
 import type { HostedIntegrity } from './hosted-integrity.js'
 import type { NewReplicas, ReplicaHostComponents, ReplicaHostInit } from './replica-host.js'
@@ -15,6 +16,7 @@ interface Components extends Pick<ReplicaHostComponents, 'security' | 'fetchFile
   readonly room: RoomWatch
   readonly seeds: Seeds
   readonly integrity: HostedIntegrity
+  readonly written: WrittenFiles
   /** Ends what runs under a name. */
   readonly stop: (name: string) => Promise<void>
   readonly takeName: (name: string, owner: Owner) => Promise<void>
@@ -23,9 +25,9 @@ interface Components extends Pick<ReplicaHostComponents, 'security' | 'fetchFile
 /** The part of a host that makes replicas without a process. */
 export const createNewReplicas = (
   { dataDir, timing, dateMs, raftListenHost }: ReplicaHostInit,
-  { tasks, room, seeds, security, stop, takeName, fetchFile, integrity }: Components,
+  { tasks, room, seeds, security, stop, takeName, fetchFile, integrity, written }: Components,
 ): NewReplicas => {
-  const copies = new ReplicaCopies(dataDir, { tasks, fetchFile, stop, dateMs, integrity })
+  const copies = new ReplicaCopies(dataDir, { tasks, fetchFile, stop, dateMs, integrity, written })
   return {
     copies,
     write: (replica) =>

@@ -1,13 +1,16 @@
 import { join } from 'node:path'
 import type { StopRecord } from '@dbcluster/protocol'
 import { dial } from '../client/dial.js'
+import { readStopFile } from '../integrity/stop-file.js'
 import type { RaftView } from '../internals/raft-view.js'
 import { replicaFiles } from '../internals/replica-files.js'
 import { votersAtStart } from '../power/voters-at-start.js'
+import { readMember } from '../process/raft-state.js'
 import { stopRecorded, stopStrays } from '../process/stop-strays.js'
 import { readProved, runningHere, tellFailure } from './host-errors.js'
 import { type Hosted, presentViewOf, replicaOf, routineViewOf, subjectOf } from './hosted.js'
 import { HostedIntegrity } from './hosted-integrity.js'
+import { HostedSleepers } from './hosted-sleepers.js'
 import { type ReplicaDirectory, replicaDirectories } from './inspect.js'
 import { keepVoters } from './keep-voters.js'
 import { takeLastSnapshot } from './last-snapshot.js'
@@ -36,7 +39,7 @@ import { Snapshots } from './snapshots/snapshots.js'
 import { hasOpenSnapshot } from './snapshots/take-snapshot.js'
 import { LaunchMarks } from './start/launch-mark.js'
 import { stopGradually } from './stop-gradually.js'
-import { leaveStopRecord, readStopRecord } from './stop-record.js'
+import { leaveStopRecord } from './stop-record.js'
 import { type Owner, takeName } from './take-name.js'
 import { TaskQueues } from './task-queues.js'
 import { VIEW_LIMIT_MS } from './view-of.js'
@@ -49,7 +52,7 @@ export class ProcessReplicaHost implements ReplicaHost {
   readonly #hosted = new Map<string, Hosted>()
   #isStopping = false
   /** Per database: one start, stop or removal after the other. */
-  readonly #tasks = new TaskQueues()
+  readonly #tasks: TaskQueues = new TaskQueues((name) => this.sleepers.leave(name))
   readonly #starter: ReplicaStarter
   readonly #room: RoomWatch
   readonly #rebuilds: Rebuilds
@@ -58,6 +61,7 @@ export class ProcessReplicaHost implements ReplicaHost {
   readonly logs: HostedLogs
   readonly newReplicas: NewReplicas
   readonly integrity: HostedIntegrity
+  readonly sleepers: HostedSleepers
   readonly dial: ReplicaHost['dial'] = async (host, port, name) =>
     (await dial({ host, port }, name === undefined ? undefined : runningHere(this.#hosted, name).spec)) === 'up'
 
@@ -74,6 +78,7 @@ export class ProcessReplicaHost implements ReplicaHost {
       policy: init.snapshots,
       heldAfter,
       onStuck,
+      onStaleLog: (name) => this.#rebuilds.onStaleLog(name),
     })
     this.seeds = new Seeds({ ...init, ...components })
     const onTight = (): void => this.#snapshots.freeWaysBack(this.#hosted.values())
@@ -84,7 +89,10 @@ export class ProcessReplicaHost implements ReplicaHost {
       onTight,
       onShort: (free) => this.#rebuilds.onShort(free),
     })
-    const parts = { hosted: this.#hosted, tasks: this.#tasks, snapshots: this.#snapshots, room: this.#room }
+    const own = { hosted: this.#hosted, tasks: this.#tasks, snapshots: this.#snapshots, room: this.#room }
+    const heldAsleep = (name: string): number | undefined => this.logs.holds.ofSleeper(name)
+    this.sleepers = new HostedSleepers({ ...init, ...components, ...own, heldAfter: heldAsleep })
+    const parts = { ...own, sleepers: this.sleepers, written: this.sleepers.files }
     this.#rebuilds = new Rebuilds({ ...init, ...components, ...parts, end: (name) => this.#end(name, true) })
     this.logs = new HostedLogs(init, { ...components, ...parts })
     this.integrity = new HostedIntegrity({ ...init, ...components, ...parts, logs: this.logs })
@@ -108,7 +116,7 @@ export class ProcessReplicaHost implements ReplicaHost {
   sleep(name: string, { run, lastIndex = 0 }: PlannedStop): Promise<StopRecord | undefined> {
     return this.#tasks.take(name, async () => {
       const hosted = this.#hosted.get(name)
-      if (hosted === undefined) return (await this.stopRecord(name)) ?? void (await this.#stopStrays(name))
+      if (hosted === undefined) return (await this.#stopRecord(name, true)) ?? void (await this.#stopStrays(name))
       hosted.watched?.retire()
       const { launches } = hosted.process.state
       const view = (await this.#room.look()) ? undefined : await takeLastSnapshot(hosted, this.#snapshots, lastIndex)
@@ -129,9 +137,13 @@ export class ProcessReplicaHost implements ReplicaHost {
     return this.#tasks.take(name, async () => {
       if (clusterId !== undefined) await this.#takeName(name, { clusterId })
       const hasSoundRows = (): Promise<boolean> => this.integrity.hasSoundRows(name)
-      const last = await lastStateOf(this.#directory(name), this.#hosted.get(name), { ...end, hasSoundRows })
+      const [directory, hosted, { files }] = [this.#directory(name), this.#hosted.get(name), this.sleepers]
+      const foldRows = (): Promise<number | undefined> => files.foldRemoved(name)
+      const last = await lastStateOf(directory, hosted, { ...end, hasSoundRows, foldRows })
+      const member = await readMember(directory).catch(() => undefined)
       await this.#stop(name)
       const kept = await setAside(this.#init, name, replaced === true ? { replaced } : last)
+      if (member !== undefined) files.forget(name, member.clusterId, 'all')
       await this.#forget(name)
       // A newcomer replaces any local replica of its name. Usually there is none.
       this.#components.logger[kept ? 'info' : 'debug']('Replica removed', { database: name, reason, kept_at: kept })
@@ -179,7 +191,7 @@ export class ProcessReplicaHost implements ReplicaHost {
   }
 
   stopRecord(name: string): Promise<StopRecord | undefined> {
-    return readStopRecord(this.#directory(name))
+    return this.#stopRecord(name, false)
   }
 
   file(name: string): string {
@@ -210,6 +222,10 @@ export class ProcessReplicaHost implements ReplicaHost {
     await this.#tasks.ended()
     const { processes } = this.#components
     await Promise.allSettled(unadopted.map((name) => stopRecorded(replicaFiles(this.#directory(name)), processes)))
+  }
+
+  async #stopRecord(name: string, hasTurn: boolean): Promise<StopRecord | undefined> {
+    return this.sleepers.recordOf(name, await readStopFile(this.#directory(name)), hasTurn)
   }
 
   async #takeName(name: string, owner: Owner): Promise<void> {

@@ -68,6 +68,14 @@ export class Rebuilds {
     this.#rebuild(replica, new DbClusterError('DISK_FULL', reason))
   }
 
+  /** Its log keeps it from following its leader. The next start drops that log. */
+  onStaleLog(name: string): void {
+    const replica = this.#components.hosted.get(name)
+    if (replica === undefined || this.#isEnding(replica)) return
+    const reason = 'a snapshot from the leader has replaced entries that were never committed: the replica restarts'
+    this.#rebuild(replica, new DbClusterError('DATABASE_UNAVAILABLE', reason))
+  }
+
   /** A statement has failed on this replica for lack of space, memory or descriptors, or on a bad disk. Others may have applied it. */
   onFault(replica: Hosted, error: DbClusterError): void {
     if (this.#isEnding(replica)) return

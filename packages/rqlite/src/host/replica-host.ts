@@ -17,6 +17,7 @@ import type { FetchFile, Seeds } from './seeds/seeds.js'
 import type { SeedPace } from './seeds/send-seed.js'
 import type { NewReplica } from './seeds/write-replica.js'
 import type { CopiedVoters, SleeperCopies } from './sleeper-copies.js'
+import type { Sleepers } from './sleepers.js'
 import type { SnapshotPolicy } from './snapshots/snapshot-keeper.js'
 import type { BetweenViews } from './snapshots/snapshots.js'
 
@@ -185,6 +186,7 @@ export interface ReplicaHost {
   readonly logs: ReplicaLogs
   readonly newReplicas: NewReplicas
   readonly integrity: ReplicaIntegrity
+  readonly sleepers: Sleepers
   /** Resolves when the status of a replica may have changed: at once, unless it rests. */
   untilActive(name: string): Promise<void>
   /** Starts it, after ending what runs of it. What a planned stop left is void before its process can exist. */
@@ -235,7 +237,10 @@ export interface ReplicaHost {
   file(name: string): string
   /** The files on this node that databases may begin from. */
   readonly seeds: Pick<Seeds, 'bytes' | 'progress'>
-  /** What the last planned stop left; undefined once the replica was started again, or when it wasn't planned. */
+  /**
+   * What the last planned stop left; undefined once the replica was started again, or when it wasn't planned.
+   * Its term and its index count the deltas since. It has no checksum while those are in a WAL.
+   */
   stopRecord(name: string): Promise<StopRecord | undefined>
   /** Every replica's directory on this node's disk, known to anybody or not. @param except names that are left out */
   inspect(except?: readonly string[]): Promise<readonly ReplicaDirectory[]>

@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
+import type { WrittenFiles } from '../sleeper/written-files.js'
 import { createHosted, type HostedInit } from './create-hosted.js'
 import { type Hosted, subjectOf } from './hosted.js'
 import type { HostedIntegrity } from './hosted-integrity.js'
@@ -31,6 +32,7 @@ interface HostParts {
   readonly snapshots: Snapshots
   readonly logs: HostedLogs
   readonly integrity: HostedIntegrity
+  readonly written: WrittenFiles
   isStopping(): boolean
   /** Ends the process that this host runs under a name. */
   end(name: string): Promise<void>
@@ -70,9 +72,9 @@ export class ReplicaStarter {
     else await makeRoom(this.#init, name, owner, () => this.#host.stop(name))
     const reservePorts = (): void => void this.#components.ports.reserve(name, assignment)
     const { security, logger } = this.#components
-    const { marks, integrity } = this.#host
+    const { marks, integrity, written } = this.#host
     const verify: Preparation['verify'] = (stopped) => integrity.verifyInTurn({ name, stopped })
-    const launch = await prepareStart(request, { directory, marks, logger, reservePorts, verify, stopStrays })
+    const launch = await prepareStart(request, { directory, marks, logger, reservePorts, verify, written, stopStrays })
     if ('type' in launch) return listener(launch)
     const { stopped, ...how } = launch
     const { timing, raftListenHost } = this.#init

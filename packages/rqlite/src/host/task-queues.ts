@@ -5,6 +5,12 @@ export class TaskQueues {
   readonly #mutex = new KeyedLimit(1)
   /** Maps each running or waiting task to the name of its replica, and to its result. */
   readonly #tasks = new Map<AbortController, { readonly name: string; readonly result: Promise<unknown> }>()
+  readonly #beforeTake: ((name: string) => Promise<void>) | undefined
+
+  /** @param beforeTake begins each task of {@link take}. Only such a task may start a replica, or move or replace its directory */
+  constructor(beforeTake?: (name: string) => Promise<void>) {
+    this.#beforeTake = beforeTake
+  }
 
   /**
    * Asks the earlier tasks of the replica `name` to stop, waits for them to end, and then runs `work`.
@@ -12,7 +18,8 @@ export class TaskQueues {
    */
   take<T>(name: string, work: (superseded: AbortSignal) => Promise<T>): Promise<T> {
     for (const [task, earlier] of [...this.#tasks]) if (earlier.name === name) task.abort()
-    return this.queue(name, work)
+    const before = this.#beforeTake
+    return this.queue(name, before ? (superseded) => before(name).then(() => work(superseded)) : work)
   }
 
   /** Like {@link take}, but does not abort the signals of earlier tasks. */

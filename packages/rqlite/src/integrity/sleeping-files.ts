@@ -1,11 +1,12 @@
 /** Records the checksums of a replica that falls asleep, and verifies them while it sleeps. */
 import { dirname, join, relative } from 'node:path'
 import type { StopRecord } from '@dbcluster/protocol'
-import { raftLogFile } from '../internals/raft-log.js'
+import { hasOwnWal } from '../internals/delta-wal.js'
+import { currentTerm, raftLogFile } from '../internals/raft-log.js'
 import { bytesOf, replicaFiles } from '../internals/replica-files.js'
 import { snapshotMetaFile, storedSnapshot } from '../internals/snapshot-store.js'
 import { readDataLevel } from '../process/marked-files.js'
-import { hasWritesAfterSnapshot, levelHasChecksums } from '../upgrader.js'
+import { hasWritesAfterSnapshot, levelHasChecksums, levelHasDeltas } from '../upgrader.js'
 import { checksumOf } from './checksum.js'
 import { readStopFile, type StopFile, writeStopFile } from './stop-file.js'
 import { checksumsOfTwins, mendTwin, twinsOf } from './twins.js'
@@ -34,7 +35,7 @@ export const withChecksums = async (
   if (snapshot === undefined || bytesOf(replicaFiles(directory).wal) > 0) return { record }
   const { database: checksum, snapshot: other } = await checksumsOfTwins(twinsOf(directory, snapshot.id), signal, true)
   if (checksum !== undefined && checksum === other)
-    return { record: { ...record, checksum }, snapshot: snapshot.id, files: await stateOf(directory, snapshot.id) }
+    return { record: { ...record, checksum }, snapshot: snapshot.id, ...(await stateOf(directory, snapshot.id)) }
   const indexes = { snapshotIndex: snapshot.index, lastIndex: record.lastIndex }
   return (await hasWritesAfterSnapshot(directory, indexes)) ? { record } : { record, damage: TWINS_DIFFER }
 }
@@ -46,10 +47,13 @@ export const withChecksums = async (
 export const verifySleeper = async (directory: string, stop: StopFile, tools: SleeperTools): Promise<Verified> => {
   const { record, snapshot } = stop
   const { checksum } = record
+  assertNotFolding(directory, stop)
   if (checksum === undefined || snapshot === undefined) return addChecksums(directory, record, tools.signal)
   const paths = twinsOf(directory, snapshot)
   const sums = await checksumsOfTwins(paths, tools.signal)
-  const isDatabaseSound = sums.database === checksum && bytesOf(replicaFiles(directory).wal) === 0
+  // A WAL with deltas stays. Any other one is damage.
+  const hasDeltas = hasOwnWal(directory)
+  const isDatabaseSound = sums.database === checksum && (hasDeltas || bytesOf(replicaFiles(directory).wal) === 0)
   const isSnapshotSound = sums.snapshot === checksum
   if (!isDatabaseSound && !isSnapshotSound)
     return { damage: { kind: 'rows', finding: 'its SQLite file and its snapshot do not match their checksum' } }
@@ -58,7 +62,7 @@ export const verifySleeper = async (directory: string, stop: StopFile, tools: Sl
   const state = finding === undefined ? { checksum } : { checksum, damage: { kind: 'state', finding } as const }
   if (!isDatabaseSound) {
     await tools.releaseFile(paths.database)
-    await mendTwin(paths.database, paths.snapshot)
+    await mendTwin(paths.database, paths.snapshot, hasDeltas)
     return { ...state, mended: 'its SQLite file did not match its checksum' }
   }
   if (isSnapshotSound) return state
@@ -73,11 +77,12 @@ export const verifySleeper = async (directory: string, stop: StopFile, tools: Sl
 export const whileChanging = async (directory: string, change: () => Promise<void>): Promise<void> => {
   const stop = await readStopFile(directory)
   if (stop?.snapshot === undefined) return change()
+  assertNotFolding(directory, stop)
   const finding = await findDamagedState(directory, stop)
   if (finding !== undefined) throw new Error(`the replica in ${directory} is damaged: ${finding}`)
-  await writeStopFile(directory, { ...stop, files: undefined })
+  await writeStopFile(directory, { ...stop, files: undefined, currentTerm: undefined })
   await change()
-  await writeStopFile(directory, { ...stop, files: await stateOf(directory, stop.snapshot) })
+  await writeStopFile(directory, { ...stop, ...(await stateOf(directory, stop.snapshot)) })
 }
 
 /** Verifies the Raft log and the small files of a sleeping replica. @returns the first finding */
@@ -91,6 +96,11 @@ export const findDamagedState = async (
   return undefined
 }
 
+/** The files of a half-done fold match no checksum. */
+const assertNotFolding = (directory: string, { folding }: StopFile): void => {
+  if (folding !== undefined) throw new Error(`the fold in ${directory} must be finished first`)
+}
+
 const addChecksums = async (directory: string, before: StopRecord, signal?: AbortSignal): Promise<Verified> => {
   const { damage, ...stop } = await withChecksums(directory, before, signal)
   const { checksum } = stop.record
@@ -99,13 +109,17 @@ const addChecksums = async (directory: string, before: StopRecord, signal?: Abor
   return { checksum }
 }
 
-/** The checksums of the files that a start relies on, besides the twins. An empty log has none, because the first start fills it. */
-const stateOf = async (directory: string, snapshot: string): Promise<Record<string, number>> => {
+/** The checksums of the files that a start relies on, besides the twins, and the term in the log. An empty log has none, because the first start fills it. */
+export const stateOf = async (
+  directory: string,
+  snapshot: string,
+): Promise<Pick<StopFile, 'files' | 'currentTerm'>> => {
   const { member, launch, history } = replicaFiles(directory)
   const sums: Record<string, number> = {}
   for (const path of [raftLogFile(directory), snapshotMetaFile(directory, snapshot), member, launch, history]) {
     const sum = bytesOf(path) > 0 ? await checksumOf(path) : undefined
     if (sum !== undefined) sums[relative(directory, path)] = sum
   }
-  return sums
+  const hasTerm = bytesOf(raftLogFile(directory)) > 0 && levelHasDeltas(readDataLevel(dirname(directory)))
+  return { files: sums, currentTerm: hasTerm ? await currentTerm(directory).catch(() => undefined) : undefined }
 }

@@ -43,9 +43,9 @@ export const checksumsOfTwins = async (
 }
 
 /** Replaces a damaged twin with a copy of the sound one. After an interruption, the twin is still damaged, and is mended again. */
-export const mendTwin = async (damaged: string, sound: string): Promise<void> => {
+export const mendTwin = async (damaged: string, sound: string, keepsWal = false): Promise<void> => {
   // The disk may have no room for a third file.
-  for (const suffix of ['-wal', '-shm', '']) await removeIfPresent(`${damaged}${suffix}`)
+  for (const suffix of keepsWal ? [''] : ['-wal', '-shm', '']) await removeIfPresent(`${damaged}${suffix}`)
   await mkdir(dirname(damaged), { recursive: true, mode: 0o700 })
   await copyFile(sound, damaged, constants.COPYFILE_FICLONE)
   await Promise.all([syncPath(damaged), syncPath(dirname(damaged))])

@@ -10,6 +10,9 @@ import { writeFirstLog } from './rewrite-raft-log.js'
 /** The log entry for which a first snapshot stands. */
 export const FIRST_SNAPSHOT = { term: 1, index: 1 } as const
 
+/** The lowest index of a delta. A replica that has begun to start without it has the entry of {@link beginLog} before it. */
+export const FIRST_DELTA_INDEX = 3
+
 /** As rqlited names them: term, index, and when it was taken. */
 export const FIRST_SNAPSHOT_ID = '1-1-0'
 

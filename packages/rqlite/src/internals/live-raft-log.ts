@@ -3,7 +3,7 @@ import type { LogEntry } from '@dbcluster/protocol'
 import { decodeTimestampToTimeSpec } from '@msgpack/msgpack'
 import { BoltBusyError, LiveBucket } from './live-bolt-file.js'
 import { unpack } from './msgpack.js'
-import { indexOf, keyOf, LOG_BUCKET, raftLogFile } from './raft-log.js'
+import { indexOf, keyOf, LOG_BUCKET, raftLogFile, STAND_IN } from './raft-log.js'
 
 /** `LogCommand` of hashicorp/raft (log.go). The other types are Raft's own: a new leader, a change of members. */
 const COMMAND = 0
@@ -56,6 +56,9 @@ export class LiveRaftLog {
     }
   }
 }
+
+/** Whether an entry says nothing about the one that the database had at its index. */
+export const isStandIn = ({ isCommand, command }: RaftEntry): boolean => !isCommand && STAND_IN.equals(command)
 
 /** Whether a write or a read follows this index, and not only entries of Raft's own. @throws as {@link LiveRaftLog.read} */
 export const hasCommandAfter = (directory: string, index: number): Promise<boolean> =>

@@ -9,6 +9,9 @@ export const LOG_BUCKET = 'logs'
 /** Where Raft keeps the highest term that a replica has seen. */
 export const CURRENT_TERM = { bucket: 'conf', key: Buffer.from('CurrentTerm') } as const
 
+/** The data of a no-op that the host has written in the place of an entry which may have been a write. Raft ignores it. */
+export const STAND_IN: Buffer = Buffer.from('stand-in')
+
 /** How an entry ends that holds a configuration: its last field is `Type`, and that is `LogConfiguration` (hashicorp/raft, log.go). */
 const CONFIGURATION = Buffer.from('\xa4Type\x05', 'latin1')
 

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, type Stats, statSync } from 'node:fs'
 import { chmod, copyFile, link, mkdir, open, rename, truncate, unlink, writeFile } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { dirname, join, sep } from 'node:path'
 import { replaceDurably, syncLocalPath, unlessMissing } from '@dbcluster/base'
 import { absent } from './absent.js'
 import { rqliteFiles } from './data-directory.js'
@@ -34,6 +34,10 @@ export interface ReplicaFiles {
   readonly snapshotSynced: string
   /** A marker file that exists while the Raft log lacks entries which the history had not released. */
   readonly unheldCut: string
+  /** What the node's store has of this sleeper at least. Only a sleeper that took a delta or a close has it. */
+  readonly witness: string
+  /** The folder for entries that a fold has taken from the Raft log, and that the history still needs. It travels with a copy. */
+  readonly kept: string
   /** The SQLite file. rqlited rebuilds it when it starts, and when it installs a snapshot. */
   readonly database: string
   /** The write-ahead log of the SQLite file. */
@@ -60,6 +64,8 @@ export const replicaFiles = (directory: string): ReplicaFiles => {
     snapshotUnsynced: `${folder}snapshot.unsynced`,
     snapshotSynced: `${folder}snapshot.synced`,
     unheldCut: `${folder}log.unheld`,
+    witness: `${folder}deltas.synced`,
+    kept: `${data}${sep}kept`,
     database,
     wal,
     log: `${folder}rqlited.log`,

@@ -1,7 +1,7 @@
 import { replaceDurably } from '@dbcluster/base'
 import { BOLT, type BoltEntry, BoltFile } from './bolt-file.js'
 import { pack } from './msgpack.js'
-import { CURRENT_TERM, keyOf, LOG_BUCKET, raftLogFile, raftLogSize } from './raft-log.js'
+import { CURRENT_TERM, currentTerm, keyOf, LOG_BUCKET, raftLogFile, raftLogSize, STAND_IN } from './raft-log.js'
 
 /** BoltDB takes the size of pages from the file. */
 const PAGE_BYTES = 4_096
@@ -43,11 +43,8 @@ export const replaceLogEntry = async (directory: string, entry: Pair): Promise<v
  * @throws Error when the file cannot be read or written, or the log is too long
  */
 export const writeCurrentTerm = async (directory: string, term: number): Promise<void> => {
-  const { bucket, key } = CURRENT_TERM
   const buckets = await readBuckets(directory, 0, WHOLE_LOG_MAX.entries)
-  const others = (buckets.get(bucket) ?? []).filter((pair) => !pair.key.equals(key))
-  const pairs = [{ key, value: keyOf(term) }, ...others].sort((a, b) => a.key.compare(b.key))
-  await replaceDurably(raftLogFile(directory), boltFileOf(buckets.set(bucket, pairs)))
+  await replaceDurably(raftLogFile(directory), boltFileOf(withTerm(buckets, term)))
 }
 
 /** Gives a replica a log with one entry that does nothing, in the replica's current term. */
@@ -59,7 +56,33 @@ export const writeFirstLog = (directory: string, { index, term }: Record<'index'
   return replaceDurably(raftLogFile(directory), boltFileOf(buckets))
 }
 
-const readBuckets = (directory: string, fromIndex: number, entriesMax: number): Promise<Map<string, readonly Pair[]>> =>
+/**
+ * Replaces all entries of a stopped replica with one that does nothing, and stands for the last entry of its snapshot. A leader with
+ * such a log can only send that snapshot to a follower that lacks it. The vote stays, and the term does not fall.
+ * A crash leaves the old file or the new one.
+ */
+export const writeStandInLog = async (
+  directory: string,
+  { index, term }: Record<'index' | 'term', number>,
+): Promise<void> => {
+  const buckets = await readBuckets(directory, Number.MAX_SAFE_INTEGER, ENTRIES_MAX)
+  const entry = { key: keyOf(index), value: pack({ Data: STAND_IN, Index: index, Term: term, Type: NO_OP }) }
+  const higher = Math.max(term, await currentTerm(directory))
+  await replaceDurably(raftLogFile(directory), boltFileOf(withTerm(buckets, higher).set(LOG_BUCKET, [entry])))
+}
+
+type Buckets = Map<string, readonly Pair[]>
+
+const withTerm = (buckets: Buckets, term: number): Buckets => {
+  const { bucket, key } = CURRENT_TERM
+  const others = (buckets.get(bucket) ?? []).filter((pair) => !pair.key.equals(key))
+  return buckets.set(
+    bucket,
+    [{ key, value: keyOf(term) }, ...others].sort((a, b) => a.key.compare(b.key)),
+  )
+}
+
+const readBuckets = (directory: string, fromIndex: number, entriesMax: number): Promise<Buckets> =>
   BoltFile.read(raftLogFile(directory), async (file) => {
     const kept = new Map<string, readonly Pair[]>()
     for (const [name, root] of await file.buckets()) {

@@ -1,8 +1,8 @@
 /** The directory of snapshots of rqlite 8 and 9. A snapshot is a SQLite file `ID.db`, and `ID/meta.json`. */
 import { mkdirSync, watch } from 'node:fs'
-import { copyFile, link, mkdir, rm } from 'node:fs/promises'
+import { copyFile, link, mkdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { syncPath } from '@dbcluster/base'
+import { syncPath, unlessMissing } from '@dbcluster/base'
 import { rqliteFiles } from './data-directory.js'
 import { bytesOf, namesIn, readJsonFile, replicaFiles, writeJsonFile } from './replica-files.js'
 import { type SnapshotName, snapshotNamesAmong } from './snapshot-files.js'
@@ -65,6 +65,25 @@ export const replaceSnapshots = async (
     await writeJsonFile(snapshotMetaFile(directory, meta.ID), { ...meta, Size: bytesOf(target) })
   }
   await Promise.all([syncPath(store), syncSnapshots(directory)])
+}
+
+/** The id of a snapshot that the host makes. Its time is 0, so rqlited takes any other one of this entry for a later one. */
+export const snapshotIdOf = ({ term, index }: Pick<SnapshotName, 'term' | 'index'>): string => `${term}-${index}-0`
+
+/** Gives the snapshot of a stopped replica the name and the `meta.json` of a later entry, durably. After a crash, call it again. */
+export const advanceSnapshot = async (
+  directory: string,
+  fromId: string,
+  to: Pick<SnapshotName, 'term' | 'index'>,
+): Promise<void> => {
+  const [store, ID] = [storeOf(directory), snapshotIdOf(to)]
+  await unlessMissing(rename(snapshotFile(directory, fromId), snapshotFile(directory, ID)))
+  await unlessMissing(rename(join(store, fromId), join(store, ID)))
+  const path = snapshotMetaFile(directory, ID)
+  const meta = await readJsonFile(path)
+  if (meta === undefined) throw new Error(`${path} cannot be read`)
+  const position = { ID, Index: to.index, Term: to.term, Size: bytesOf(snapshotFile(directory, ID)) }
+  await Promise.all([writeJsonFile(path, { ...meta, ...position }), syncPath(store)])
 }
 
 /** Calls `onChange` when a snapshot appears or goes, until the signal is aborted. Does nothing where the system allows no watch. */

@@ -21,12 +21,17 @@ interface Snapshot {
 /**
  * The voters in the newest snapshot of a replica; undefined if there is none, or if the log names voters once more after it.
  * The replica may run.
+ * @param lastIndex where its log ends, if that is known
  */
-export const votersOnDisk = async (directory: string): Promise<readonly RaftPeer[] | undefined> => {
+export const votersOnDisk = async (
+  directory: string,
+  lastIndex = Number.POSITIVE_INFINITY,
+): Promise<readonly RaftPeer[] | undefined> => {
   const snapshot = await newestSnapshot(directory)
+  if (snapshot === undefined) return undefined
+  const { Index } = snapshot.meta
   // A log that changes while it is read may seem damaged.
-  if (snapshot === undefined || (await hasConfigurationAfter(directory, snapshot.meta.Index).catch(() => true)))
-    return undefined
+  if (Index < lastIndex && (await hasConfigurationAfter(directory, Index).catch(() => true))) return undefined
   return snapshot.meta.Configuration.Servers.map(({ ID, Address }) => ({ id: ID, address: Address }))
 }
 

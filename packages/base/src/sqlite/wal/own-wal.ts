@@ -21,6 +21,7 @@ export interface FrameIndex {
   /** 16 hexadecimal digits. */
   readonly salts: string
   frames: number
+  commits: number
   /** The size of the database after those frames; 0 without frames. */
   pages: number
   sum: WalSum
@@ -39,7 +40,7 @@ export interface WalCommit {
 /** The index of a log without frames. Its header is written with the first commit, because SQLite deletes a log without frames. */
 export const emptyFrameIndex = (pageBytes: number, salts: string): FrameIndex => {
   const sum = sumOfHeader(headerOf({ pageBytes, salts }))
-  return { pageBytes, salts, frames: 0, pages: 0, sum, newest: new Map() }
+  return { pageBytes, salts, frames: 0, commits: 0, pages: 0, sum, newest: new Map() }
 }
 
 /** Reads the header of a log. @returns an index without frames; undefined if SQLite has written the log, or its header is damaged */
@@ -111,6 +112,7 @@ export const appendCommit = (descriptor: number, index: FrameIndex, { pages, cha
 const advance = (index: FrameIndex, written: readonly number[], end: Pick<FrameIndex, 'pages' | 'sum'>): void => {
   for (const [at, page] of written.entries()) if (page !== NOTE_PAGE) index.newest.set(page, index.frames + at)
   index.frames += written.length
+  index.commits += 1
   index.pages = end.pages
   index.sum = end.sum
 }

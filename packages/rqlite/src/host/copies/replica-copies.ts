@@ -18,11 +18,13 @@ import { FIRST_SNAPSHOT_ID } from '../../internals/first-snapshot.js'
 import { currentTerm, raftLogSize } from '../../internals/raft-log.js'
 import { bytesOf, replicaFiles } from '../../internals/replica-files.js'
 import { WHOLE_LOG_MAX } from '../../internals/rewrite-raft-log.js'
+import { snapshotIndexByName } from '../../internals/snapshot-files.js'
 import { snapshotFile, snapshotMeta, storedSnapshot } from '../../internals/snapshot-store.js'
 import { votersOnDisk } from '../../internals/voters-on-disk.js'
 import { isMarked } from '../../power/snapshot-records.js'
 import { createMarkedFile } from '../../process/marked-files.js'
 import { readMember } from '../../process/raft-state.js'
+import type { WrittenFiles } from '../../sleeper/written-files.js'
 import { originOf } from '../removal/origin.js'
 import { type QuarantinePlace, setAside } from '../removal/quarantine.js'
 import type { FetchFile } from '../seeds/seeds.js'
@@ -38,6 +40,7 @@ const COPY_MAX_BYTES = 32 * 1024 * 1024
 interface Components extends Pick<QuarantinePlace, 'dateMs'> {
   readonly tasks: TaskQueues
   readonly fetchFile: FetchFile
+  readonly written: WrittenFiles
   readonly integrity: { verifyInTurn(request: VerifyRequest): Promise<Verified | undefined> }
   /** Ends what runs under a name. */
   stop(name: string): Promise<void>
@@ -80,17 +83,20 @@ export class ReplicaCopies implements SleeperCopies {
   }
 
   fetch({ name, clusterId, run, raftId, source, decree, stopped, recovery }: Newcomer): Promise<true> {
-    const { tasks, fetchFile, stop, dateMs } = this.#components
+    const { tasks, fetchFile, stop, dateMs, written } = this.#components
     const directory = join(this.#dataDir, name)
     const files = replicaFiles(directory)
     return tasks.take(name, async (signal) => {
       if (existsSync(directory)) await stop(name).then(() => setAside({ dataDir: this.#dataDir, dateMs }, name))
+      written.forget(name, clusterId, 'deltas')
       mkdirSync(directory, { recursive: true, mode: 0o700 })
       // This file comes first, so that an erasure recognizes a half-made copy.
       createMarkedFile(files.member, { clusterId, raftId, ...originOf(decree) })
       const fetchPiece = async (offset: number): Promise<CopyPiece> =>
         this.#pieces.check(decodeMessage(await fetchFile(source, { name, clusterId, run, offset }, signal)))
       await receiveFiles(files.data, fetchPiece)
+      if ((await snapshotIndexByName(directory)) > stopped.lastIndex)
+        throw obstacle('its source has taken further writes')
       const lineage = recovery === 0 ? [] : [files.history]
       for (const path of lineage) createMarkedFile(path, { recovery })
       const { damage, ...own } = await withChecksums(directory, stopped, signal)
@@ -103,7 +109,7 @@ export class ReplicaCopies implements SleeperCopies {
     })
   }
 
-  /** A start waits for the work. Only a replica whose file was proved has a stop record (I16). */
+  /** The replica is folded first, and a start waits for the work. Only a replica whose file was proved has a stop record (I16). */
   #whileAsleep<T>(
     { name, clusterId, run }: Omit<Sleeper, 'raftId'>,
     work: (directory: string) => Promise<T>,
@@ -112,6 +118,8 @@ export class ReplicaCopies implements SleeperCopies {
     return this.#components.tasks.queue(name, async () => {
       const stopped = await readStopRecord(directory)
       if (stopped?.clusterId !== clusterId || stopped.run !== run) throw obstacle(`it has no stop record of run ${run}`)
+      const damage = await this.#components.written.fold(name)
+      if (damage !== undefined) throw obstacle(damage.finding)
       return work(directory)
     })
   }

@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { LruMap } from '@dbcluster/base'
+import { dropKept, keptFiles } from '../../history/kept-entries.js'
 import { readCommitted, type VerifiedRun } from '../../history/read-committed.js'
 import type {
   ImageRequest,
@@ -15,6 +16,7 @@ import { readStopFile } from '../../integrity/stop-file.js'
 import { BoltBusyError } from '../../internals/live-bolt-file.js'
 import { readMember } from '../../process/raft-state.js'
 import type { Hosted } from '../hosted.js'
+import type { HostedSleepers } from '../hosted-sleepers.js'
 import type { ReplicaHostInit } from '../replica-host.js'
 import type { RoomWatch } from '../room-watch.js'
 import type { Snapshots } from '../snapshots/snapshots.js'
@@ -37,6 +39,7 @@ export interface HostedLogsComponents extends Pick<ReplaysInit, 'security' | 'pr
   readonly tasks: TaskQueues
   readonly snapshots: Snapshots
   readonly room: Pick<RoomWatch, 'short'>
+  readonly sleepers: Pick<HostedSleepers, 'recordOf'>
 }
 
 /** Gives access to the Raft logs of the replicas on one host. */
@@ -78,7 +81,10 @@ export class HostedLogs implements ReplicaLogs {
   hold(name: string, afterIndex: number | undefined): void {
     const { hosted, tasks, snapshots } = this.#components
     this.cuts.onHold(name, afterIndex ?? Number.POSITIVE_INFINITY)
-    if (!this.holds.set(name, afterIndex) || afterIndex === 0 || hosted.has(name)) return
+    if (!this.holds.set(name, afterIndex) || afterIndex === 0) return
+    if (keptFiles(this.#directory(name)).length > 0)
+      void tasks.queue(name, () => dropKept(this.#directory(name), this.holds.ofSleeper(name))).catch(() => undefined)
+    if (hosted.has(name)) return
     // The archive now needs a different range of log entries, perhaps fewer. So try again to shrink the sleeping replica's Raft log.
     const free = async (): Promise<void> => {
       const directory = this.#directory(name)
@@ -131,8 +137,9 @@ export class HostedLogs implements ReplicaLogs {
   async #readAsleep(name: string, range: LogRange): Promise<ReplicaLogRead | undefined> {
     const directory = this.#directory(name)
     const stop = await readStopFile(directory)
-    if (stop === undefined) return undefined
-    const { clusterId, lastIndex: appliedIndex } = stop.record
+    const record = await this.#components.sleepers.recordOf(name, stop)
+    if (stop === undefined || record === undefined) return undefined
+    const { clusterId, lastIndex: appliedIndex } = record
     const recovery = await recoveryOnDisk(directory)
     const verified = this.#run(clusterId, (await readMember(directory))?.raftId, recovery)
     const read = await readCommitted({ directory, appliedIndex, verified }, range)
@@ -142,7 +149,10 @@ export class HostedLogs implements ReplicaLogs {
     if (finding !== undefined && isDeepStrictEqual(after, stop))
       throw new Error(`the replica of ${name} is damaged: ${finding}`)
     const isSame =
-      finding === undefined && after?.record.clusterId === clusterId && after.record.lastIndex === appliedIndex
+      finding === undefined &&
+      after?.record.clusterId === clusterId &&
+      after.record.lastIndex === stop.record.lastIndex &&
+      stop.folding === undefined
     return isSame ? { ...read, clusterId, recovery, isLeader: false, isAsleep: true } : undefined
   }
 

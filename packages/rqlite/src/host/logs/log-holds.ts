@@ -22,6 +22,11 @@ export class LogHolds {
       : undefined
   }
 
+  /** As {@link of}, for a fold. A sleeper has no start to count from, so it keeps all until the first call of `set`. */
+  ofSleeper(name: string): number | undefined {
+    return this.#holds.has(name) || !this.#holdsAtFirst ? this.#holds.get(name) : 0
+  }
+
   /** Makes a replica keep its log entries after `afterIndex`. Pass undefined if no entries are needed. @returns whether the value is new or changed */
   set(name: string, afterIndex: number | undefined): boolean {
     const isChange = !this.#holds.has(name) || this.#holds.get(name) !== afterIndex

@@ -33,6 +33,8 @@ const LAST_RANK = 15
 
 interface Ending extends Pick<RemovalReason, 'ended' | 'settings' | 'lostSettings' | 'voters'> {
   readonly hasSoundRows: () => Promise<boolean>
+  /** Folds a stopped replica. @returns the index of its last delta, if its stop record lacks that. @throws Error if it may lack rows */
+  readonly foldRows: () => Promise<number | undefined>
 }
 
 /**
@@ -42,9 +44,11 @@ interface Ending extends Pick<RemovalReason, 'ended' | 'settings' | 'lostSetting
 export const lastStateOf = async (
   directory: string,
   hosted: Hosted | undefined,
-  { ended: generation, settings, lostSettings, voters, hasSoundRows }: Ending,
+  { ended: generation, settings, lostSettings, voters, hasSoundRows, foldRows }: Ending,
 ): Promise<LastState | undefined> => {
   if (generation === undefined || !(await hasSoundRows())) return undefined
+  const deltaIndex = hosted === undefined ? await foldRows().catch(() => null) : undefined
+  if (deltaIndex === null) return undefined
   const view = hosted && (await viewOf(hosted.process.client))
   if (hosted !== undefined && view !== undefined && !(await hosted.prove()))
     return { generation, rank: LAST_RANK, ...(settings && { settings }) }
@@ -52,7 +56,8 @@ export const lastStateOf = async (
   const own = hosted?.raftId ?? (await readMember(directory))?.raftId
   const at = own === undefined || lostSettings ? -1 : order.indexOf(own)
   // Record the applied index, not the log's last index. The SQLite file can lag behind the log, because a restart resets the file to a snapshot.
-  const applied = view && { appliedIndex: Math.max(view.fsmIndex, view.snapshotIndex) }
+  const appliedIndex = view === undefined ? deltaIndex : Math.max(view.fsmIndex, view.snapshotIndex)
+  const applied = appliedIndex === undefined ? {} : { appliedIndex }
   return { generation, rank: at < 0 ? LAST_RANK : at, ...applied, ...(settings && { settings }) }
 }
 

@@ -14,6 +14,7 @@ import { isMarked, readMark } from '../../power/snapshot-records.js'
 import { syncReceived } from '../../power/unsynced-snapshot.js'
 import { prepareWayBack } from '../../power/way-back.js'
 import { FLOOR_BYTES } from '../room-watch.js'
+import { snapshotOverStaleLog } from '../start/stale-log.js'
 import { viewOf } from '../view-of.js'
 import { freeLog, type LogBudget, logBudget } from './log-budget.js'
 import { DEFAULT_SNAPSHOT_POLICY, keepSnapshots, type SnapshotOutcome, type SnapshotPolicy } from './snapshot-keeper.js'
@@ -43,6 +44,8 @@ export interface SnapshotsInit {
    * The callback can restart the replica, which undoes the interrupted snapshot.
    */
   readonly onStuck?: (name: string) => void
+  /** Called when a replica has got a snapshot that its log contradicts (`start/stale-log`). */
+  readonly onStaleLog?: (name: string) => void
 }
 
 /** A running replica of which snapshots are taken. */
@@ -234,8 +237,12 @@ export class Snapshots {
     const take = (isRequired: boolean): Promise<SnapshotOutcome> =>
       exclusively(async () => signal.aborted || (await this.#betweenViews(subject, isRequired, takeNow)))
     const heldAfter = (): number | undefined => this.#init.heldAfter?.(subject.name)
-    const sync = (): Promise<unknown> =>
-      exclusively(async () => signal.aborted || syncReceived(subject.directory).then(() => true)).catch(() => undefined)
+    const receive = async (): Promise<true> => {
+      await syncReceived(subject.directory)
+      if (await snapshotOverStaleLog(subject.directory)) this.#init.onStaleLog?.(subject.name)
+      return true
+    }
+    const sync = (): Promise<unknown> => exclusively(async () => signal.aborted || receive()).catch(() => undefined)
     watchSnapshots(subject.directory, signal, () => void sync())
     void keepSnapshots({ ...this.#policy, ...subject, take, heldAfter, syncReceived: sync, signal })
   }
