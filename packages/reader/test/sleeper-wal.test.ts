@@ -101,8 +101,8 @@ const execute = async (file: DatabaseFile, ...sqls: readonly string[]): Promise<
   return typeof result === 'object' ? result.rows[0]?.[0] : result
 }
 
-/** The calling process runs no statement with `instr`. */
-const NATIVE = `${BALANCE} WHERE instr(text, ' ')`
+/** The calling process does not even open the file for a text that begins with a comment. */
+const NATIVE = `/* native */ ${BALANCE}`
 const READERS: Readonly<Record<string, (file: DatabaseFile) => Promise<unknown>>> = {
   'a read in this process': (file) => read(file, BALANCE),
   'a native read': (file) => read(file, NATIVE),
