@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { availableParallelism, totalmem } from 'node:os'
+import { LIMITS } from '@dbcluster/protocol'
 import type { NodeFile } from './schema/node-schema.js'
 
 /** A replica whose leader runs takes about 0.8 % of a processor, so these take half of it. */
@@ -12,8 +13,8 @@ const BYTES_PER_AWAKE = 32 * 1024 * 1024
 const THREADS_PER_AWAKE = 16
 const THREADS_RESERVED = 256
 const AWAKE_MIN = 4
-/** The default port ranges have this many ports, so the defaults are valid together on every machine. */
-const AWAKE_MAX = 999
+/** The default port ranges have 999 ports, so the defaults are valid together on every machine, and leave room for shared logs. */
+const AWAKE_MAX = 999 - LIMITS.sharedLogsPerNode
 
 /** What limits the awake replicas of a machine. */
 export interface MachineSize {

@@ -2,6 +2,8 @@ import { hash } from 'node:crypto'
 import type { StampRecord } from '@dbcluster/protocol'
 import {
   type DatabaseRecord,
+  finalName,
+  isSharedLog,
   type KeyGrant,
   type KeyRecord,
   type MetadataRecord,
@@ -11,6 +13,8 @@ import {
   recordKey,
   type SettingValue,
   type SettingValues,
+  SHARED_LOG_PREFIX,
+  successorName,
 } from '@dbcluster/protocol'
 import { peerOfActor } from './actor.js'
 import { canonicalText } from './canonical.js'
@@ -31,6 +35,7 @@ import { withStamp } from './schema-stamp.js'
 import { withSettings, withSettingsKept } from './settings.js'
 import { SortedKeys } from './sorted-keys.js'
 import { type Claimant, withSyncClaim } from './sync-claim.js'
+import { type RecordPair, type VoterSet, VoterSets } from './voter-sets.js'
 
 export interface MetadataTableInit {
   /** Who writes through this table, from `actorOf`. */
@@ -54,7 +59,7 @@ export interface Difference {
 }
 
 const isUsable = (record: MetadataRecord | undefined): record is DatabaseRecord =>
-  record?.kind === 'database' && record.established && !record.deleted
+  record?.kind === 'database' && record.established && !record.deleted && !isSharedLog(record.name)
 
 /**
  * All that one node knows: in memory, synchronous, deterministic. No I/O, clock or randomness; its owner stores
@@ -68,6 +73,9 @@ export class MetadataTable {
   readonly #usable = new Map<string, number>()
   #allUsable = 0
   readonly #digests = new DigestIndex()
+  #voterSets: VoterSets | undefined
+  /** The usable shared logs, sorted by name. */
+  sharedLogs: readonly DatabaseRecord[] = []
 
   constructor(init: MetadataTableInit) {
     this.actor = init.actor
@@ -98,7 +106,7 @@ export class MetadataTable {
     return this.records(`database/${prefix}`).filter((record) => record.kind === 'database')
   }
 
-  /** The same without tombstones and unfinished creations. It reads no record beyond the range. */
+  /** The same without tombstones, unfinished creations and shared logs. It reads no record beyond the range. */
   usableDatabases(prefix: string, { after = '', limit = Number.POSITIVE_INFINITY }: NameRange = {}): DatabaseRecord[] {
     const found: DatabaseRecord[] = []
     for (const key of this.#keys.startingWith(`database/${prefix}`, after && `database/${after}`)) {
@@ -112,6 +120,15 @@ export class MetadataTable {
   /** How many usable databases an app has, or all apps together. It reads no record. */
   countUsable(app?: string): number {
     return app === undefined ? this.#allUsable : (this.#usable.get(app) ?? 0)
+  }
+
+  /** The sets of voters that have databases, by the name of their shared log. Only the first call reads the records. */
+  voterSets(): ReadonlyMap<string, VoterSet> {
+    if (this.#voterSets !== undefined) return this.#voterSets.all
+    this.#voterSets = new VoterSets()
+    for (const name of new Set(this.databases().map((record) => finalName(record.name))))
+      this.#voterSets.replace([undefined, undefined], this.#pairOf(name))
+    return this.#voterSets.all
   }
 
   /** Every node, sorted by peer id. */
@@ -256,6 +273,10 @@ export class MetadataTable {
     return after
   }
 
+  #pairOf(name: string): RecordPair {
+    return [this.database(finalName(name)), this.database(successorName(finalName(name)))]
+  }
+
   #set(key: string, record: MetadataRecord): MetadataRecord {
     const before = this.#records.get(key)
     if (before === undefined) this.#keys.add(key)
@@ -265,7 +286,11 @@ export class MetadataTable {
       this.#allUsable += change
       this.#usable.set(app, this.countUsable(app) + change)
     }
+    const pair = record.kind === 'database' && this.#voterSets && this.#pairOf(record.name)
     this.#records.set(key, record)
+    if (pair) this.#voterSets?.replace(pair, this.#pairOf(record.name))
+    if (record.kind === 'database' && isSharedLog(record.name))
+      this.sharedLogs = this.databases(SHARED_LOG_PREFIX).filter((log) => log.established && !log.deleted)
     this.#digests.set(key, record)
     return record
   }

@@ -81,7 +81,7 @@ export const LIMITS = {
   /** Members of a network; every acceptor holds every name's decree. */
   rosterMembers: 64,
   /** Shared logs on one node. Each may be awake beside `database.max_awake` replicas, with a pair of ports. */
-  sharedLogsPerNode: 8,
+  sharedLogsPerNode: 16,
   /** Replicas of one database. */
   replicationFactor: 15,
   /** Time a query may take, waking included. */

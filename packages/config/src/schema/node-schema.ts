@@ -78,7 +78,7 @@ const DatabaseSection = section('The databases that this node creates and hosts.
       maximum: 60_000,
       description:
         "Maximum number of awake replicas on this node. The default depends on the node's CPU cores, memory and " +
-        'port ranges. The default is at most 256 per core, and never above 999.',
+        'port ranges. The default is at most 256 per core, and never above 983.',
     }),
   ),
   wakes_at_once: Type.Optional(

@@ -70,7 +70,7 @@ export interface CallerRequests {
   /**
    * Returns the shared log of these voters, and creates it asleep if it is missing. One voter may be away; it gets its replica when
    * it returns. Errors: those of `ensure`, `UPGRADE_REQUIRED`, and `INVALID_VALUE` for wrong voters. `INSUFFICIENT_NODES` also means
-   * that a voter has `LIMITS.sharedLogsPerNode` logs already.
+   * that a voter has `LIMITS.sharedLogsPerNode` logs already, or no ports beyond those of `maxAwake`.
    * @param about.voters the peer ids of 1, 3 or 5 members, this node among them
    */
   createLog(about: { readonly voters: readonly string[] }): EnsuredDatabase

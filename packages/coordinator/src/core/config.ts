@@ -33,6 +33,10 @@ const DEFAULTS = {
   antiEntropyMs: 5_000,
   /** Time without a query after which this node votes for a database's sleep; 0: it never does. */
   hibernationTimeoutMs: 60_000,
+  /** The `hibernation_timeout` of shared logs that are created through this node. It outlasts their `shiftIdleMs`. */
+  logIdleMs: 30_000,
+  /** How long a shared log outlives the last database of its voters. */
+  logUnusedMs: 600_000,
   /** How often the network checks each peer. A member counts as missing after two intervals without a connection. */
   healthCheckIntervalMs: 10_000,
   /** How long the network waits for a node after a planned stop, before it replaces the node's replicas. */

@@ -9,7 +9,7 @@ import type { Steps } from './database/operating.js'
 import { DORMANT_REQUESTS, ignores } from './dormancy.js'
 import type { CoordinatorEvent } from './events.js'
 import type { HostAnswer, HostQuestion, ReplicaRun } from './host-questions.js'
-import { onLogRequested } from './logs/log-request.js'
+import { onLogRequested, refusalForLog } from './logs/log-request.js'
 import { moving } from './moves/move-request.js'
 import { withLevel } from './network/roster/levels.js'
 import type { Parts } from './parts.js'
@@ -271,8 +271,8 @@ const EVENTS: { readonly [T in CoordinatorEvent['type']]: EventHandler<T> } = {
   },
   asked: (receivers, { askId, request }) => {
     const { context, levels } = receivers
-    if (context.isDormant && !DORMANT_REQUESTS.has(request.kind))
-      return context.answer(askId, { ok: false, error: levels.refusal() })
+    const error = context.isDormant && !DORMANT_REQUESTS.has(request.kind) ? levels.refusal() : refusalForLog(request)
+    if (error !== undefined) return context.answer(askId, { ok: false, error })
     const handle = REQUESTS[request.kind] as RequestHandler<CallerRequest['kind']>
     handle(receivers, askId, request)
   },

@@ -8,6 +8,7 @@ import { Expiries } from './database/expiries.js'
 import { Operating } from './database/operating.js'
 import { Settings } from './database/settings.js'
 import type { Memory } from './events.js'
+import { UnusedLogs } from './logs/unused-logs.js'
 import { Balancer } from './moves/balancer.js'
 import { Moves } from './moves/moves.js'
 import { Leases } from './network/consensus/leases.js'
@@ -67,8 +68,10 @@ export const createParts = (context: CoreContext, memory: Memory) => {
   const moves = new Moves(context, { replicas, health })
   const balancer = new Balancer(context, { replicas, health, sync, moves })
   const repairs = new RepairQueue(context, { replicas, health })
+  const unusedLogs = new UnusedLogs(context, { replicas, health, sync, endings })
   const voting = new Voting(context, {
     leases,
+    needsLog: (record) => unusedLogs.isNeeded(record),
     mayBeReplaced: (name) => creations.awaitsOutcome(name, ({ established }) => established),
     declineReason: (request) => declineReason({ context, replicas, leases }, request),
   })
@@ -92,6 +95,7 @@ export const createParts = (context: CoreContext, memory: Memory) => {
     operating,
     settings,
     expiries,
+    unusedLogs,
     voting,
     moves,
     balancer,

@@ -1,9 +1,10 @@
 import { wantedReplicas } from '@dbcluster/metadata'
-import type { DatabaseRecord } from '@dbcluster/protocol'
+import { type DatabaseRecord, isSharedLog } from '@dbcluster/protocol'
 import { type CoreContext, Part } from './context.js'
 import { type NetworkView, nodesUp, standingsOf } from './database/placement/repair-facts.js'
 import { needOf } from './database/placement/repair-need.js'
 import type { VoterStanding } from './database/placement/repair-plan.js'
+import { mayHost } from './logs/log-hosts.js'
 import type { Hosting } from './replica/reconcile-context.js'
 
 /** Databases that are examined between two pauses. That takes a few milliseconds. */
@@ -35,7 +36,9 @@ export class Readiness extends Part {
     const { context } = this
     if (this.#pending === undefined) {
       if (!context.mayVote || !this.#view.sync.synced) return 'this node has not caught up with its network'
-      this.#pending = new Set(context.table.usableDatabases('').map(({ name }) => name))
+      this.#pending = new Set(
+        [...context.table.sharedLogs, ...context.table.usableDatabases('')].map(({ name }) => name),
+      )
       this.#advancedAtMs = context.nowMs
     }
     const pending = this.#pending
@@ -62,10 +65,13 @@ export class Readiness extends Part {
     if (remaining.length <= voters.length / 2) return false
     const hasMajority = nodesUp(voters).length > voters.length / 2
     // The other holders of a database do not wait for its repair. One repair that fails would keep all nodes from being ready.
-    const mayTakeIt = !remaining.some(({ peerId }) => peerId === this.context.self.peerId)
+    const own = this.context.self.peerId
+    const mayTakeIt = mayHost(record.name, own) && !remaining.some(({ peerId }) => peerId === own)
     const lacksReplica = remaining.length < wantedReplicas(record)
-    if (lacksReplica && mayTakeIt && (!hasMajority || needOf(this.#view, record)?.obstacle === undefined)) return true
-    const awaited = isStalled ? remaining.filter(({ peerId }) => peerId === this.context.self.peerId) : remaining
+    const mayBeRepaired = (): boolean =>
+      hasMajority ? needOf(this.#view, record)?.obstacle === undefined : !isSharedLog(record.name)
+    if (lacksReplica && mayTakeIt && mayBeRepaired()) return true
+    const awaited = isStalled ? remaining.filter(({ peerId }) => peerId === own) : remaining
     return hasMajority && awaited.some((voter) => this.#isStarting(record, voter))
   }
 

@@ -131,6 +131,8 @@ export const EndVoteSchema = Type.Object(
     type: Type.Literal('DATABASE_END_VOTE'),
     ...ending,
     state: Type.Optional(EndStateSchema),
+    /** Level 7, with a promise about a shared log. The sender objects to its end. */
+    inUse: Type.Optional(Type.Literal(true)),
     record: DatabaseRecordSchema,
     roster: Type.Optional(RosterSchema),
   },

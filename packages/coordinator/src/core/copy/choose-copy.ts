@@ -1,8 +1,9 @@
 import { wantedReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord } from '@dbcluster/protocol'
+import { chooseVoters } from '../database/placement/prefer-sets.js'
 import { refusalOf } from '../database/placement/refusal.js'
 import { candidates, type NetworkView, standingsOf } from '../database/placement/repair-facts.js'
-import { candidateOf, chooseNodes } from '../database/placement/spread.js'
+import { candidateOf } from '../database/placement/spread.js'
 import { NO_PORTS, usedPorts } from '../network/addresses.js'
 import type { CopyChoice } from '../replica/copy-steps.js'
 
@@ -15,6 +16,7 @@ const VOTERS_MIN = 3
  */
 export const chooseCopy = (view: NetworkView, record: DatabaseRecord): CopyChoice | undefined => {
   const { context } = view
+  const { name } = record
   const voters = standingsOf(view, record)
   const leaver =
     voters.find(({ condition }) => condition === 'dead') ??
@@ -27,12 +29,12 @@ export const chooseCopy = (view: NetworkView, record: DatabaseRecord): CopyChoic
 
   const isAble = (peerId: string): boolean =>
     context.table.node(peerId)?.info.value.rqliteMajor === context.config.rqliteMajor &&
-    refusalOf(context, peerId, peerId !== leaver.peerId) === undefined
-  const able = candidates(context, voters, voters.length).filter(isAble)
-  const [target] = chooseNodes(
-    able.map((peerId) => candidateOf(context, peerId)),
-    voters.filter(({ condition }) => condition === 'sound'),
-  )
+    refusalOf(context, peerId, { name, needsRoom: peerId !== leaver.peerId }) === undefined
+  const able = candidates(context, { name, voters, wanted: voters.length }).filter(isAble)
+  const [target] = chooseVoters(context, {
+    candidates: able.map((peerId) => candidateOf(context, peerId)),
+    staying: voters.filter(({ condition }) => condition === 'sound'),
+  })
   const member = context.members.find(({ peerId }) => peerId === target?.peerId)
   if (target === undefined || member === undefined) return undefined
   const raftId = `${member.peerId}.${member.incarnation}.${context.freshId()}`

@@ -1,4 +1,4 @@
-import { DbClusterError, SHARED_LOG_LEVEL, SHARED_LOG_SIZES, toDbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, isSharedLog, SHARED_LOG_LEVEL, SHARED_LOG_SIZES, toDbClusterError } from '@dbcluster/protocol'
 import type { CallerRequest } from '../caller-requests.js'
 import type { CoreContext } from '../context.js'
 import type { Creations } from '../database/creation/creations.js'
@@ -24,6 +24,15 @@ export const onLogRequested = (
   }
   creations.ensureLog(askId, voters)
 }
+
+/** Requests that would change where a shared log is, or what it is. */
+const NOT_FOR_LOGS: readonly CallerRequest['kind'][] = ['seed', 'move', 'setReplication', 'changeSettings', 'putStamp']
+
+/** The error for a request that only the database of an app takes. */
+export const refusalForLog = (request: CallerRequest): DbClusterError | undefined =>
+  NOT_FOR_LOGS.includes(request.kind) && 'name' in request && isSharedLog(request.name)
+    ? new DbClusterError('INVALID_REQUEST', `${request.name} is a shared log, which only the nodes manage`)
+    : undefined
 
 const checkVoters = (context: CoreContext, voters: readonly string[]): void => {
   const members = new Set(voters.filter((peerId) => context.isMember(peerId)))

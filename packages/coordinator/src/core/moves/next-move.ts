@@ -1,9 +1,10 @@
 import { pendingMove, toldState, wantedReplicas } from '@dbcluster/metadata'
-import type { NodeInfo } from '@dbcluster/protocol'
+import { isSharedLog, type NodeInfo } from '@dbcluster/protocol'
 import type { CoreContext } from '../context.js'
+import { chooseVoters } from '../database/placement/prefer-sets.js'
 import { refusalOf } from '../database/placement/refusal.js'
 import { standingsOf } from '../database/placement/repair-facts.js'
-import { type Candidate, candidateOf, chooseNodes, crowding } from '../database/placement/spread.js'
+import { type Candidate, candidateOf, crowding } from '../database/placement/spread.js'
 import type { Hosting } from '../replica/reconcile-context.js'
 import type { Replica } from '../replica/replica.js'
 
@@ -59,6 +60,7 @@ export const moveOf = (
   const record = view.context.usable(name)
   if (record?.decree.clusterId !== clusterId || role !== undefined || pendingMove(record) !== undefined)
     return undefined
+  if (isSharedLog(name)) return undefined
   const marks = Object.keys(record.replicas).map((peerId) => toldState(record, peerId)?.move)
   if (marks.some((move) => move?.to === self.peerId && move.by === 'operator')) return undefined
   const voters = standingsOf(view, record)
@@ -78,6 +80,6 @@ export const moveOf = (
     // Undo that move only to span more zones or hosts, and never if an operator ordered it.
     return gain > 0 ? left?.by !== 'operator' : gain === 0 && target.isEmptier && left === undefined
   })
-  const [target] = chooseNodes(better, staying)
+  const [target] = chooseVoters(view.context, { candidates: better, staying })
   return target && { name, to: target.peerId, mends: crowding(target, staying) < present }
 }

@@ -1,4 +1,4 @@
-import type { NodeInfo } from '@dbcluster/protocol'
+import { isSharedLog, type NodeInfo } from '@dbcluster/protocol'
 import { type CoreContext, Part } from '../context.js'
 import { appOf, type Claim, claimOf } from '../replica/place-claim.js'
 import { occupy } from '../replica/place-seeking.js'
@@ -95,7 +95,7 @@ export class Places extends Part implements AwakePlaces {
 
   /** How long a replica would wait for its turn, if a query wanted it now. */
   expectedWaitMs(name: string): number {
-    if (this.#waiting === 0) return 0
+    if (this.#waiting === 0 || isSharedLog(name)) return 0
     return (turnsAhead(this.#standing.entries, { name, app: appOf(name) }) * this.#turns.meanMs) / this.#limits.turns
   }
 

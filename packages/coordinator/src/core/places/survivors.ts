@@ -1,3 +1,4 @@
+import { isSharedLog } from '@dbcluster/protocol'
 import type { CoreContext } from '../context.js'
 import type { ReconcileContext } from '../replica/reconcile-context.js'
 import { NEVER, type Replica } from '../replica/replica.js'
@@ -10,8 +11,11 @@ import { UNKNOWN_END } from '../replica/sleeping.js'
 export const withSurvivors = ({ table, self, config }: CoreContext, found: readonly Replica[]): readonly Replica[] => {
   const mayRun = ({ phase, saved }: Replica): boolean =>
     phase === 'found' && !saved.asleep && table.database(saved.name)?.replicas[self.peerId]?.value.status !== 'stopped'
-  const drainUntilMs = found.filter(mayRun).length > config.maxAwake ? NEVER : 0
-  return found.map((replica) => (mayRun(replica) ? { ...replica, hasPlace: true, drainUntilMs } : replica))
+  const counts = (replica: Replica): boolean => mayRun(replica) && !isSharedLog(replica.saved.name)
+  const areTooMany = found.filter(counts).length > config.maxAwake
+  return found.map((replica) =>
+    mayRun(replica) ? { ...replica, hasPlace: true, drainUntilMs: areTooMany && counts(replica) ? NEVER : 0 } : replica,
+  )
 }
 
 /** Stops a replica because more than `max_awake` were awake at the node's start. The next query wakes its database again. */

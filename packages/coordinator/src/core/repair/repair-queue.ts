@@ -1,6 +1,6 @@
 import { backoffMs } from '@dbcluster/base/portable'
 import { effectiveReplicas } from '@dbcluster/metadata'
-import type { DatabaseRecord, RepairProgress } from '@dbcluster/protocol'
+import { type DatabaseRecord, isSharedLog, type RepairProgress } from '@dbcluster/protocol'
 import { type CoreContext, Part } from '../context.js'
 import { chooseCopy } from '../copy/choose-copy.js'
 import { beginCopy, leadsCopy } from '../copy/copying.js'
@@ -74,7 +74,7 @@ export class RepairQueue extends Part {
     this.#view = { context, ...components }
   }
 
-  /** The progress that this node publishes. Moves of healthy replicas are not counted. */
+  /** The progress that this node publishes. Moves of healthy replicas and shared logs are not counted. */
   get progress(): RepairProgress | undefined {
     return this.#counts.progress
   }
@@ -193,14 +193,14 @@ export class RepairQueue extends Part {
       this.#deadlines.set(name, nowMs + WAKE_AGAIN_MS)
       if (!isAwake && obstacle === undefined) this.#view.replicas.update(name, wake)
     }
-    this.#counts.set(name, job.need.isMove ? undefined : job.state)
+    this.#counts.set(name, isCounted(name, job) ? job.state : undefined)
   }
 
   /** Removes a database's repair job. Pass the record as `whole` only if no repair is left. Without `whole`, the job never counts as finished. */
   #end(name: string, whole: DatabaseRecord | undefined): void {
     const job = this.#jobs.get(name)
     if (job === undefined) return
-    const isDone = whole !== undefined && !job.need.isMove && membersOf(whole) !== job.firstMembers
+    const isDone = whole !== undefined && isCounted(name, job) && membersOf(whole) !== job.firstMembers
     for (const index of [this.#jobs, this.#copying, this.#woken, this.#deadlines]) index.delete(name)
     this.#waiting.set(name, undefined)
     this.#counts.set(name, isDone ? 'done' : undefined)
@@ -258,6 +258,8 @@ export class RepairQueue extends Part {
     return true
   }
 }
+
+const isCounted = (name: string, { need }: Job): boolean => !need.isMove && !isSharedLog(name)
 
 const takesPart = (replica: Replica | undefined): boolean =>
   replica?.saved.role !== 'warm' &&

@@ -1,8 +1,9 @@
 import { backoffMs } from '@dbcluster/base/portable'
 import type { NodeMessageOf, ReplicaAssignment } from '@dbcluster/protocol'
+import { chooseVoters } from '../database/placement/prefer-sets.js'
 import { candidates, majorsOf } from '../database/placement/repair-facts.js'
 import type { RepairFacts, VoterStanding } from '../database/placement/repair-plan.js'
-import { candidateOf, chooseNodes, crowding } from '../database/placement/spread.js'
+import { candidateOf, crowding } from '../database/placement/spread.js'
 import type { HostAnswer } from '../host-questions.js'
 import { Tally } from '../network/consensus/proposal.js'
 import type { ReconcileContext } from '../replica/reconcile-context.js'
@@ -35,7 +36,7 @@ const LOG_EVERY = 10
 /** Begins a replacement: asks other nodes whether they can host a new replica. */
 export const seekNewcomer = (pass: ReconcileContext, { voters, wanted }: RepairFacts): void => {
   const { context, record, saved, nowMs } = pass
-  const asked = candidates(context, voters, wanted)
+  const asked = candidates(context, { name: saved.name, voters, wanted })
   if (record === undefined) return
   const majors = majorsOf(context, voters)
   if (majors.length > 1)
@@ -186,7 +187,7 @@ const choose = (pass: ReconcileContext): void => {
     offer,
     ...candidateOf(context, offer.peerId, offer.host),
   }))
-  const [best] = chooseNodes(usable, repair.staying)
+  const [best] = chooseVoters(context, { candidates: usable, staying: repair.staying })
   const bestCrowding = best === undefined ? Number.POSITIVE_INFINITY : crowding(best, repair.staying)
   const isBetter = (peerId: string): boolean =>
     crowding(candidateOf(context, peerId, context.host), repair.staying) < bestCrowding

@@ -1,5 +1,5 @@
 import { canonicalText, wantedReplicas } from '@dbcluster/metadata'
-import type { NodeMessageOf } from '@dbcluster/protocol'
+import { isSharedLog, type NodeMessageOf } from '@dbcluster/protocol'
 import { nodesUp, peerOfRaftId, standingsOf } from '../database/placement/repair-facts.js'
 import { needOf } from '../database/placement/repair-need.js'
 import {
@@ -107,7 +107,8 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   // Avoid the confirming poll below if nothing can change. It adds an entry to the Raft log, and ends all read leases.
   const isFutile = planRepair(facts).kind === 'seek' && needOf(pass.hosting, record)?.obstacle !== undefined
   if ((action === undefined || isFutile) && placement === undefined && leftovers.length === 0) {
-    action?.()
+    // A shared log that waits for its node is no reason for a warning.
+    if (!isSharedLog(saved.name)) action?.()
     return rest(pass, view)
   }
   if (!question.prove) return poll(pass, true, question.wanted)

@@ -2,11 +2,11 @@ import {
   type DeclineReason,
   isSharedLog,
   isVoterOfLog,
-  LIMITS,
   type NodeMessageOf,
   SHARED_LOG_PREFIX,
   successorName,
 } from '@dbcluster/protocol'
+import { logsMax } from '../logs/log-hosts.js'
 import type { Hosting } from './reconcile-context.js'
 
 type Components = Pick<Hosting, 'context' | 'replicas' | 'leases'>
@@ -27,7 +27,7 @@ export const declineReason = (
   // The new replica could not start before the old one with its name is gone, and a removal may hang.
   if (replicas.get(after === undefined ? name : successorName(name))?.phase === 'removing') return 'busy'
   const isFull = isLog
-    ? otherLogs(components, name) >= LIMITS.sharedLogsPerNode
+    ? otherLogs(components, name) >= logsMax(context.config)
     : otherDatabases(components, name) >= context.config.maxDatabases
   return isFull ? 'full' : undefined
 }

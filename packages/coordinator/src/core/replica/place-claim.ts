@@ -1,5 +1,5 @@
 import { settingsOf } from '@dbcluster/metadata'
-import type { ReplicaAssignment, ReplicaState } from '@dbcluster/protocol'
+import { isSharedLog, type ReplicaAssignment, type ReplicaState } from '@dbcluster/protocol'
 import { needsRepair } from '../database/placement/repair-need.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { keepsPlaceFor } from './repair-wake.js'
@@ -58,10 +58,10 @@ export interface Claim {
   readonly wakeCost: number
 }
 
-/** Describes a replica for the eviction policy. Returns undefined if the replica neither holds nor wants permission to run its rqlited. */
+/** Describes a replica for the eviction policy. Undefined if it neither has nor wants a place, and for a shared log, which has its own. */
 export const claimOf = (pass: ReconcileContext): Claim | undefined => {
   const { replica, saved, record, hosting } = pass
-  if (!replica.hasPlace && !wantsPlace(pass)) return undefined
+  if ((!replica.hasPlace && !wantsPlace(pass)) || isSharedLog(saved.name)) return undefined
   const isUrgent = saved.role !== undefined || isRecovering(replica)
   const run = replica.wish?.run ?? saved.run
   const peers = peersOf(pass).map(({ peerId }) => ({ peerId, state: pass.stateOf(peerId) }))

@@ -1,4 +1,6 @@
 import { settingsOf } from '@dbcluster/metadata'
+import { isSharedLog } from '@dbcluster/protocol'
+import { isEnding } from '../network/consensus/end-state.js'
 import { wantsPlace } from './place-claim.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { isAdmitted } from './replica.js'
@@ -18,9 +20,16 @@ export const seekPlace = (pass: ReconcileContext): boolean => {
     pass.become({ wish: undefined })
     return true
   }
-  if (isAdmitted(pass.replica) || !wantsPlace(pass) || !pass.hosting.places.hasPlenty) return false
+  if (isAdmitted(pass.replica) || !wantsPlace(pass) || !isPlaceFree(pass)) return false
   occupy(pass)
   return true
+}
+
+/** A shared log has a place of its own. It does not start during a vote on its end, which relies on its sleep (`unused-logs.ts`). */
+const isPlaceFree = (pass: ReconcileContext): boolean => {
+  const { saved, context, hosting, nowMs } = pass
+  if (!isSharedLog(saved.name)) return hosting.places.hasPlenty
+  return !isEnding(context.acceptors.get(saved.name), saved.generation) || pass.isDue(nowMs + context.config.retryMs)
 }
 
 /** Gives the replica permission to run its rqlited, and wakes the replica if a wake request is pending. */

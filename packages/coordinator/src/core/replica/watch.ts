@@ -1,5 +1,5 @@
 import type { DatabaseRecord, ReplicaAssignment } from '@dbcluster/protocol'
-import type { Site } from '../database/placement/spread.js'
+import type { Candidate } from '../database/placement/spread.js'
 import type { Tally } from '../network/consensus/proposal.js'
 
 /** One attempt to add a new replica (a newcomer). */
@@ -19,7 +19,7 @@ export interface Repair {
   readonly asked: readonly string[]
   readonly answers: Tally
   /** The voters that remain in the cluster after the repair. The new replica should not share a zone or a host with them. */
-  readonly staying: readonly Site[]
+  readonly staying: readonly Candidate[]
   /** The chosen new replica. Set in every phase after `asking`. */
   readonly newcomer?: ReplicaAssignment
   /** The time at which this node next resends `NODE_REPLACEMENT_CONFIRM` to the node that hosts the new replica. */

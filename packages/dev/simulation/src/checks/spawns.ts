@@ -1,3 +1,4 @@
+import { isSharedLog, isVoterOfLog } from '@dbcluster/protocol'
 import type { Directory } from '../model/directory.js'
 import { isGivenUp } from '../model/harm.js'
 import type { StartReplica } from '../model/start-replica.js'
@@ -31,12 +32,16 @@ export const checkSpawn = (
     fail('I6 recovery', `${name}: ${assignment.raftId} goes on alone on ${peerId}, under the name that the others know`)
 }
 
-/** I10: a node never runs more rqlited than it has places. Processes of a store that it has lost are no longer its own. */
+/** I10: a node never runs more rqlited than it has places, beside its shared logs. Processes of a store that it has lost are no longer its own. */
 const checkPlaces = (world: ObservedWorld, peerId: string, name: string, fail: Fail): void => {
   const node = world.nodes.find((other) => other.peerId === peerId)
   if (node?.core === undefined) return
+  if (isSharedLog(name) && !isVoterOfLog(name, peerId)) fail('log on its voters', `${peerId} starts ${name}`)
+  if (isSharedLog(name)) return
   const { machine, incarnation, core } = node
-  const others = machine.running().filter((other) => machine.directory(other)?.raftId.split('.')[1] === incarnation)
+  const others = machine
+    .running()
+    .filter((other) => !isSharedLog(other) && machine.directory(other)?.raftId.split('.')[1] === incarnation)
   if (others.length >= core.config.maxAwake)
     fail('I10 max_awake', `${peerId} starts ${name} beside [${others}], with ${core.config.maxAwake} places`)
 }

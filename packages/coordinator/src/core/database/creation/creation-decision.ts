@@ -4,7 +4,8 @@ import type { CoreContext } from '../../context.js'
 import { mayHost } from '../../logs/log-hosts.js'
 import { highestVote, isVoid, voidDecree } from '../../network/consensus/proposal.js'
 import { isBootstrapped } from '../../upgrader.js'
-import { type Candidate, candidateOf, chooseNodes, totalCrowding } from '../placement/spread.js'
+import { chooseVoters } from '../placement/prefer-sets.js'
+import { type Candidate, candidateOf, totalCrowding } from '../placement/spread.js'
 import type { CreationState } from './creation-state.js'
 import { failedReplica, hasGathered } from './generations.js'
 
@@ -146,6 +147,6 @@ const spreadOver = <T extends Candidate>(
   const seed = aim?.seed
   const own = nodes.filter(({ peerId }) => seed !== undefined && peerId === context.self.peerId)
   const others = nodes.filter((node) => !own.includes(node))
-  const chosen = [...own, ...chooseNodes(others, own, count - own.length)]
+  const chosen = [...own, ...chooseVoters(context, { candidates: others, staying: own, count: count - own.length })]
   return chosen.length < count || (seed !== undefined && own.length === 0) ? undefined : chosen
 }

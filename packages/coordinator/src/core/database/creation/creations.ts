@@ -65,7 +65,8 @@ export class Creations extends Part {
     if (record !== undefined) return this.context.answer(askId, { ok: true, record, created: false })
     const error = this.#refusal(name)
     if (error !== undefined) return this.context.answer(askId, { ok: false, error })
-    const wanted = { replicationFactor: voters.length, foreignKeys: false, onMajority: true } as const
+    const settings = { hibernation_timeout: this.context.config.logIdleMs }
+    const wanted = { replicationFactor: voters.length, foreignKeys: false, settings, onMajority: true } as const
     this.#join(name, { ...this.#callerOf(askId), wanted })?.propose(this.#isAnotherAtWork(name))
   }
 

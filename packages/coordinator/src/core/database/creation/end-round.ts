@@ -3,7 +3,7 @@ import {
   type Ballot,
   compareBallots,
   type DatabaseRecord,
-  type DbClusterError,
+  DbClusterError,
   type NodeMessageOf,
 } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
@@ -30,6 +30,7 @@ export class EndRound {
   /** Acceptors that have taken this step. */
   readonly #granted = new Set<string>()
   #againMs = 0
+  #objection: DbClusterError | undefined
 
   /** @param known ballots that the new ballot must exceed */
   constructor(context: CoreContext, known: readonly (Ballot | undefined)[]) {
@@ -39,8 +40,9 @@ export class EndRound {
     this.#ballot = nextBallot(context.self.peerId, [ballotBefore(this.#epoch), ...known])
   }
 
-  onVote(from: string, { epoch, state }: NodeMessageOf<'DATABASE_END_VOTE'>): void {
+  onVote(from: string, { name, epoch, state, inUse }: NodeMessageOf<'DATABASE_END_VOTE'>): void {
     if (state === undefined || epoch !== this.#epoch) return
+    if (inUse) this.#objection = new DbClusterError('CONFLICT', `${this.#context.labelOf(from)} may still need ${name}`)
     this.seen = joinEndStates(this.seen, state)
     const isOurs = (ballot: Ballot | undefined): boolean =>
       ballot !== undefined && compareBallots(ballot, this.#ballot) === 0
@@ -77,8 +79,8 @@ export class EndRound {
     if (this.step !== 'promise' || !wantsEnd) return false
     const context = this.#context
     const hasPromised = (peerId: string): boolean => this.#granted.has(peerId)
-    this.refusal = refusalIfUnreached(record, context.members, hasPromised)
-    if (this.refusal === undefined) return false
+    this.refusal = this.#objection ?? refusalIfUnreached(record, context.members, hasPromised)
+    if (this.refusal === undefined || this.#objection !== undefined) return false
     const mayPromise = (peerId: string): boolean => hasPromised(peerId) || context.isLive(peerId)
     return !refusalIfUnreached(record, context.members, mayPromise) && !context.isDue(this.#beganAtMs + HOLDERS_MS)
   }

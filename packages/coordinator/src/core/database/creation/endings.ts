@@ -1,9 +1,16 @@
 import { refusalIfProtected, settingsOf } from '@dbcluster/metadata'
-import { type Ballot, type DatabaseRecord, DbClusterError, lifeOf, type NodeMessageOf } from '@dbcluster/protocol'
+import {
+  type Ballot,
+  type DatabaseRecord,
+  DbClusterError,
+  isSharedLog,
+  lifeOf,
+  type NodeMessageOf,
+} from '@dbcluster/protocol'
 import type { CallerRequest } from '../../caller-requests.js'
 import { type CoreContext, Part } from '../../context.js'
 import { memoryOf } from '../../network/consensus/acceptor-memory.js'
-import type { EndState } from '../../network/consensus/end-state.js'
+import { type EndState, isEnding } from '../../network/consensus/end-state.js'
 import { type Deletions, mayBeDeleted } from './deletion.js'
 import { EndRound } from './end-round.js'
 import type { Tombstones } from './tombstones.js'
@@ -52,15 +59,14 @@ export class Endings extends Part {
     this.#want(name, generation).callers.push({ askId, untilMs, life, erases })
   }
 
-  /** Ends a generation whose `expires_at` has come, unless the majority knows other settings. */
+  /** Ends a generation whose `expires_at` has come, unless the majority knows other settings. Also ends a shared log, unless a node objects. */
   expire(name: string, generation: number): void {
     this.#want(name, generation).expires = true
   }
 
   /** Whether this node takes part in an unfinished deletion. That deletion may succeed without seeing the current settings. */
   mayEnd({ name, decree }: DatabaseRecord): boolean {
-    const memory = memoryOf(this.context.acceptors.get(name), decree.generation)
-    return this.#deletions.isOpen(name) || memory?.deleted === true || memory?.ending?.settled === false
+    return this.#deletions.isOpen(name) || isEnding(this.context.acceptors.get(name), decree.generation)
   }
 
   onVote(from: string, message: NodeMessageOf<'DATABASE_END_VOTE'>): void {
@@ -119,7 +125,8 @@ export class Endings extends Part {
       open.round = new EndRound(context, [own?.promised, open.highest])
     }
     const guarded = refusalIfProtected(record)
-    const hasExpired = open.expires && (settingsOf(record).expiresAtMs ?? Number.POSITIVE_INFINITY) <= context.reachedMs
+    const { expiresAtMs = Number.POSITIVE_INFINITY } = settingsOf(record)
+    const hasExpired = open.expires && (isSharedLog(name) || expiresAtMs <= context.reachedMs)
     const outcome = open.round.advance(record, guarded === undefined && (open.callers.length > 0 || hasExpired))
     open.isProposed ||= open.round.step === 'end'
     if (outcome === undefined) return

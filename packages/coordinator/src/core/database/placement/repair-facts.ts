@@ -1,8 +1,9 @@
 import { effectiveReplicas, pendingMove, toldState, wantedReplicas } from '@dbcluster/metadata'
-import type { DatabaseRecord } from '@dbcluster/protocol'
+import { type DatabaseRecord, isSharedLog } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
+import { mayHost } from '../../logs/log-hosts.js'
 import type { Health } from '../../network/health.js'
-import type { VoterCondition, VoterStanding } from './repair-plan.js'
+import type { RepairFacts, VoterCondition, VoterStanding } from './repair-plan.js'
 import { candidateOf } from './spread.js'
 
 /** What this node knows of the other nodes. */
@@ -35,7 +36,7 @@ export const standingsOf = (
     const isLost = isReplaced || status === 'lost'
     // The voter's node has lost its metadata store or left the roster. Even if that node is back, it has forgotten this replica.
     const hasLeft = !view.context.members.some((member) => raftId.startsWith(`${member.peerId}.${member.incarnation}.`))
-    const condition = isLost || hasLeft ? 'dead' : nodeCondition(view, peerId)
+    const condition = (isSharedLog(record.name) ? conditionInLog : conditionOf)(view, peerId, isLost || hasLeft)
     const host = placed.find((one) => one.raftId === raftId)?.host
     const caughtUp = status === 'active'
     return {
@@ -44,7 +45,6 @@ export const standingsOf = (
       caughtUp,
       isLost,
       hasLeft,
-
       barsPorts,
       ...candidateOf(view.context, peerId, host),
     }
@@ -60,6 +60,16 @@ export const standingsOf = (
   )
 }
 
+const conditionOf = (view: NetworkView, peerId: string, isGone: boolean): VoterCondition =>
+  isGone ? 'dead' : nodeCondition(view, peerId)
+
+/** Only the same node can replace a voter of a shared log. So none is leaving, and none is dead while its node is down. */
+const conditionInLog = (view: NetworkView, peerId: string, isGone: boolean): VoterCondition => {
+  const condition = nodeCondition(view, peerId)
+  if (condition === 'dead' || condition === 'away' || !view.context.isMember(peerId)) return 'away'
+  return isGone ? 'dead' : 'sound'
+}
+
 /** Returns the node to which a replica is being moved. Undefined if there is no move, or if a voter must first be added or replaced. */
 export const moveTarget = (voters: readonly VoterStanding[], wanted: number): string | undefined => {
   const needsMore = voters.some(
@@ -71,14 +81,14 @@ export const moveTarget = (voters: readonly VoterStanding[], wanted: number): st
 /** Returns the nodes that may host a new replica: the target node during a move, and otherwise the live nodes without a working replica. */
 export const candidates = (
   context: CoreContext,
-  voters: readonly VoterStanding[],
-  wanted: number,
+  { name, voters, wanted }: { readonly name: string } & Pick<RepairFacts, 'voters' | 'wanted'>,
 ): readonly string[] => {
   const holding = new Set(voters.filter(({ condition }) => condition !== 'dead').map(({ peerId }) => peerId))
   const target = moveTarget(voters, wanted)
   return (target === undefined ? context.liveMembers() : [target]).filter((peerId) => {
     const info = context.table.node(peerId)?.info.value
-    return !holding.has(peerId) && info?.draining !== true && info?.stopping !== true
+    const isWilling = isSharedLog(name) ? mayHost(name, peerId) : info?.draining !== true
+    return !holding.has(peerId) && isWilling && info?.stopping !== true
   })
 }
 

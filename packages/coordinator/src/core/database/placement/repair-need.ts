@@ -1,12 +1,12 @@
 import { wantedReplicas } from '@dbcluster/metadata'
-import type { DatabaseRecord } from '@dbcluster/protocol'
+import { type DatabaseRecord, isSharedLog } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
 import { refusalOf } from './refusal.js'
 import { candidates, majorsOf, moveTarget, type NetworkView, nodesUp, standingsOf } from './repair-facts.js'
 import { planRepair, type VoterStanding } from './repair-plan.js'
 
-/** The `urgency` of a move and of a drain. Lower values go first, so both wait behind repairs that replace a missing replica. */
-const URGENCY = { move: 1_000, drain: 1_001 } as const
+/** Lower values go first. Moves and drains wait behind repairs that replace a missing replica. Those repairs may need the shared log. */
+const URGENCY = { log: -1_000, move: 1_000, drain: 1_001 } as const
 
 /** Describes why the Raft members of a database must change. Every node with a replica computes this from the metadata. */
 export interface RepairNeed {
@@ -31,7 +31,8 @@ export const needOf = (view: NetworkView, record: DatabaseRecord): RepairNeed | 
   const up = nodesUp(voters)
   const spare = up.length - Math.floor(voters.length / 2) - 1
   const isMove = moveTarget(voters, wanted) !== undefined
-  const urgency = up.length < wanted ? spare * 16 + up.length : isMove ? URGENCY.move : URGENCY.drain
+  const ofDatabase = up.length < wanted ? spare * 16 + up.length : isMove ? URGENCY.move : URGENCY.drain
+  const urgency = isSharedLog(record.name) ? URGENCY.log : ofDatabase
   // Choose the node that reports the repair's progress. Prefer a node that keeps its replica, so that it can report until the end.
   const [owner = up[0]] = nodesUp(voters.filter(({ condition }) => condition === 'sound'))
   const lacksNode = voters.length <= wanted ? whyNoNewcomer(view.context, record, voters) : undefined
@@ -52,12 +53,15 @@ const whyNoNewcomer = (
 ): string | undefined => {
   const majors = majorsOf(context, voters)
   if (majors.length > 1) return `the replicas run rqlite ${majors.join(' and ')}: upgrade rqlite on all their nodes`
-  const refusals = candidates(context, voters, wantedReplicas(record)).map((peerId) => {
+  const { name } = record
+  const refusals = candidates(context, { name, voters, wanted: wantedReplicas(record) }).map((peerId) => {
     const major = context.table.node(peerId)?.info.value.rqliteMajor ?? majors[0]
     // Skip the capacity check if the node already has a lost or starting replica of this database. The node's load already includes that replica.
     const isHere =
       voters.some((voter) => voter.peerId === peerId) || record.replicas[peerId]?.value.status === 'starting'
-    const refusal = majors.every((own) => own === major) ? refusalOf(context, peerId, !isHere) : `runs rqlite ${major}`
+    const refusal = majors.every((own) => own === major)
+      ? refusalOf(context, peerId, { name, needsRoom: !isHere })
+      : `runs rqlite ${major}`
     return refusal && `${context.labelOf(peerId)} ${refusal}`
   })
   if (refusals.includes(undefined)) return undefined

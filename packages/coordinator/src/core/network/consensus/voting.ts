@@ -7,7 +7,7 @@ import type {
   NodeMessageOf,
   Roster,
 } from '@dbcluster/protocol'
-import { successorName } from '@dbcluster/protocol'
+import { isSharedLog, successorName } from '@dbcluster/protocol'
 import { type CoreContext, Part } from '../../context.js'
 import { accept, end, promise, type Slot, type Verdict, withEndState } from './acceptor.js'
 import { memoryOf } from './acceptor-memory.js'
@@ -31,6 +31,8 @@ interface VotingComponents {
   readonly leases: Pick<Leases, 'begin' | 'onVote'>
   /** Whether a successor may have been chosen. A deletion waits for that, or it would end the wrong generation. */
   mayBeReplaced(name: string): boolean
+  /** Whether this node objects to the end of a shared log. */
+  needsLog(record: DatabaseRecord): boolean
   /** Why this node takes no replica of this database now. */
   declineReason(request: CreateRequest): DeclineReason | undefined
 }
@@ -91,7 +93,8 @@ export class Voting extends Part {
       return context.send(from, { ...reply, ...refusal })
     if (step === 'promise' && this.#components.mayBeReplaced(name)) return
     if (state !== before) context.rememberAcceptor(entry)
-    if (step !== 'kept') context.send(from, { ...reply, state })
+    const inUse = step === 'promise' && isSharedLog(name) && this.#components.needsLog(record)
+    if (step !== 'kept') context.send(from, { ...reply, state, ...(inUse && { inUse }) })
   }
 
   onDelete(from: string, message: NodeMessageOf<'DATABASE_DELETE_REQUEST'>): void {
