@@ -1,5 +1,5 @@
 import type { Coordinator } from '@dbcluster/coordinator'
-import { type DbClusterError, OLDEST_LEVEL, toDbClusterError } from '@dbcluster/protocol'
+import { type DbClusterError, OLDEST_LEVEL, SHARED_LOG_PREFIX, toDbClusterError } from '@dbcluster/protocol'
 import type { ReplicaHost } from '@dbcluster/rqlite'
 
 /**
@@ -29,10 +29,9 @@ export const afterDormancy = async (
   }
 }
 
-/** The databases whose replicas on a node may have a process. */
-export const awakeOn = (coordinator: Pick<Coordinator, 'databases'>, peerId: string): readonly string[] =>
-  coordinator
-    .databases('')
+/** The databases and shared logs whose replicas on a node may have a process. */
+export const awakeOn = (coordinator: Pick<Coordinator, 'databases' | 'records'>, peerId: string): readonly string[] =>
+  [...coordinator.records(SHARED_LOG_PREFIX).filter(({ deleted }) => !deleted), ...coordinator.databases('')]
     .filter(({ replicas }) => (replicas[peerId]?.value.status ?? 'stopped') !== 'stopped')
     .map(({ name }) => name)
 
@@ -41,7 +40,7 @@ export const awakeOn = (coordinator: Pick<Coordinator, 'databases'>, peerId: str
  * write while such a process leads.
  */
 export const stopOrphans = async (
-  coordinator: Pick<Coordinator, 'level' | 'databases'>,
+  coordinator: Pick<Coordinator, 'level' | 'databases' | 'records'>,
   replicas: Pick<ReplicaHost, 'sleep'>,
   peerId: string,
 ): Promise<void> => {

@@ -1,4 +1,4 @@
-import type { DatabaseRecord, Logger, ReplicaState } from '@dbcluster/protocol'
+import { type DatabaseRecord, type Logger, type ReplicaState, sharedLogName } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
 import { isImageDue, NO_GROWTH } from '../src/history/write/image-plan.js'
 import { BackupKeeper } from '../src/schedule/backup-keeper.js'
@@ -109,4 +109,12 @@ test('the record of the network is outdated by all changes but the reports of re
   expect(outdates(recordOf(1, ASLEEP))).toBe(true)
   expect(outdates({ ...recordOf(0, ASLEEP), deleted: true })).toBe(true)
   expect(outdates()).toBe(true)
+})
+
+test('a shared log gets no backup, and does not change the record of the network', () => {
+  const follower = new MetadataFollower('a', () => [])
+  follower.takeChanges()
+  const { revision } = follower
+  follower.onChange({ type: 'recordChanged', record: { ...recordOf(1, ASLEEP), name: sharedLogName(['a']) } })
+  expect([follower.takeChanges().size, follower.revision]).toEqual([0, revision])
 })

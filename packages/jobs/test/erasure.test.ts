@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { answerQuarantine, copiedElsewhere, judge, type OtherCopiesComponents, quarantineLeft } from '@dbcluster/admin'
 import { COPY_OF, inheritedSources, MetadataTable } from '@dbcluster/metadata'
-import { type DatabaseRecord, type Decree, LEVEL, type NodeRecord } from '@dbcluster/protocol'
+import { type DatabaseRecord, type Decree, LEVEL, type NodeRecord, sharedLogName } from '@dbcluster/protocol'
 import { silentLogger } from '@dbcluster/query/test-logger'
 import { createWorld, HERE, recordOf } from '@dbcluster/query/test-world'
 import { Remains, type Remnant } from '@dbcluster/rqlite'
@@ -197,7 +197,14 @@ test.each([
     eraser.start()
     await looked
     await eraser.stop()
-    expect(await quarantineLeft(remains, coordinator, new Set())).toEqual({ waiting, kept: [name] })
+    const left = (logs: readonly string[]) =>
+      quarantineLeft(
+        remains,
+        { ...coordinator, records: () => logs.map((log) => recordOf(log)) },
+        { peerId: HERE, copied: new Set() },
+      )
+    expect(await left([sharedLogName(['other'])])).toEqual({ waiting, kept: [name] })
+    expect(await left([sharedLogName([HERE])])).toEqual({ waiting: waiting + 1, kept: [name] })
   } finally {
     rmSync(dataDir, { recursive: true })
   }

@@ -1,7 +1,14 @@
 /** Decides which quarantined data a drained node deletes. This is the last chance: once the node has left the network, erasures cannot reach it. */
 import type { Coordinator } from '@dbcluster/coordinator'
 import { toldCondition, wantedReplicas } from '@dbcluster/metadata'
-import type { DatabaseRecord, NodeRecord, NodeStatus } from '@dbcluster/protocol'
+import {
+  type DatabaseRecord,
+  isSharedLog,
+  isVoterOfLog,
+  type NodeRecord,
+  type NodeStatus,
+  SHARED_LOG_PREFIX,
+} from '@dbcluster/protocol'
 import { holdersOf } from '@dbcluster/replica'
 import type { Remains, Remnant } from '@dbcluster/rqlite'
 
@@ -27,10 +34,12 @@ export const isDrained = ({ info: { value } }: NodeRecord): boolean => value.dra
  * @param elsewhere the other nodes that are up, and the cluster ids of deleted or replaced databases that have another copy
  */
 export const judge = (
-  { clusterId, generation, isReplaced }: Remnant,
+  { name, clusterId, generation, isReplaced }: Remnant,
   record: DatabaseRecord | undefined,
   { others, copied }: Elsewhere,
 ): Verdict => {
+  // A drained node has no database left, and nothing restores a shared log.
+  if (isSharedLog(name)) return 'goes'
   if (record === undefined || (generation === undefined && isReplaced !== true)) return 'kept'
   // `generation` is set if the whole database was deleted or replaced.
   if (generation !== undefined) return clusterId !== undefined && copied.has(clusterId) ? 'goes' : 'kept'
@@ -40,13 +49,17 @@ export const judge = (
   return holdersOf(record).filter(isSafe).length >= wantedReplicas(record) ? 'goes' : 'waits'
 }
 
-/** What a drained node still has in its quarantine. */
+/** What a drained node still has in its quarantine. Its shared logs count too: they may have rows, and are about to be deleted. */
 export const quarantineLeft = async (
   quarantine: Pick<Remains, 'list'>,
-  coordinator: Pick<Coordinator, 'record'>,
-  copied: ReadonlySet<string>,
+  coordinator: Pick<Coordinator, 'record' | 'records'>,
+  { peerId, copied }: { readonly peerId: string; readonly copied: ReadonlySet<string> },
 ): Promise<NonNullable<NodeStatus['quarantine']>> => {
   const all = await quarantine.list()
   const kept = all.filter((one) => judge(one, coordinator.record(one.name), { others: new Set(), copied }) === 'kept')
-  return { waiting: all.length - kept.length, kept: [...new Set(kept.map(({ name }) => name))].slice(0, KEPT_MAX) }
+  const logs = coordinator.records(SHARED_LOG_PREFIX).filter((log) => !log.deleted && isVoterOfLog(log.name, peerId))
+  return {
+    waiting: all.length - kept.length + logs.length,
+    kept: [...new Set(kept.map(({ name }) => name))].slice(0, KEPT_MAX),
+  }
 }

@@ -68,7 +68,9 @@ export const answerNetworkStatus = async (node: AdminComponents, context: Reques
   const others = drained.map(({ peer_id }) => peer_id).filter((peerId) => peerId !== network.peerId)
   const answers = await peerAnswers<NetworkStatus>(network, others, context)
   const own =
-    others.length < drained.length ? await quarantineLeft(remains, coordinator, await copiedElsewhere(node)) : undefined
+    others.length < drained.length
+      ? await quarantineLeft(remains, coordinator, { peerId: network.peerId, copied: await copiedElsewhere(node) })
+      : undefined
   const nodes = status.nodes.map((one) => {
     const { peer_id } = one
     const answered = answers.get(peer_id)?.nodes.find((other) => other.peer_id === peer_id)

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import { createChecker, finalName, type MetadataRecord } from '@dbcluster/protocol'
+import { createChecker, finalName, isSharedLog, type MetadataRecord } from '@dbcluster/protocol'
 import { type Static, Type } from '@sinclair/typebox'
 import type { BackupStore } from '../store/backup-store.js'
 import { readJson, writeJson } from '../store/small-entries.js'
@@ -71,7 +71,7 @@ export class RecentChanges {
       return keep(this.#keys, record.id, { record: storedKeyOf(record), at_ms: this.#components.nowMs() })
     if (record.kind !== 'database' || !record.established || record.name !== finalName(record.name)) return false
     const [{ name }, { generation }] = [record, record.decree]
-    if (!record.deleted || this.#deleted.get(name)?.generation === generation) return false
+    if (!record.deleted || isSharedLog(name) || this.#deleted.get(name)?.generation === generation) return false
     return keep(this.#deleted, name, { name, generation, at_ms: this.#components.nowMs() })
   }
 

@@ -1,5 +1,5 @@
 import { compareCanonical } from '@dbcluster/metadata'
-import type { DatabaseRecord, MetadataRecord, NodeRecord } from '@dbcluster/protocol'
+import { type DatabaseRecord, isSharedLog, type MetadataRecord, type NodeRecord } from '@dbcluster/protocol'
 import type { Subject } from './backup-plan.js'
 import { subjectsOf } from './subjects-of.js'
 
@@ -33,6 +33,7 @@ export class MetadataFollower {
 
   onChange({ record }: MetadataChange): void {
     if (record?.kind === 'node') return this.#onNodeChanged(record)
+    if (record?.kind === 'database' && isSharedLog(record.name)) return
     if (record?.kind !== 'database' || this.#taken === undefined) {
       this.revision += 1
       return

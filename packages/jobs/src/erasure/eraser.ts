@@ -13,6 +13,7 @@ import type { Coordinator } from '@dbcluster/coordinator'
 import {
   type DatabaseRecord,
   finalName,
+  isSharedLog,
   type Logger,
   splitInternalName,
   successorName,
@@ -129,6 +130,8 @@ export class Eraser {
       if (present !== undefined && this.#isErased(present)) throw new Error(`the directory ${one} is still in use`)
     }
     await this.#eraseQuarantine((other) => other === name)
+    // A shared log has rows of many databases, and nothing restores it from the quarantine.
+    await remains.erase(isSharedLog, () => true)
     // Purge the database from the backup store, even if another node has done so. This node may have uploaded more data after that purge.
     // Do not fail if the bucket retains old object versions. The erase job reports them, and the backup cleaner deletes them later.
     await backups?.purge(name, { signal: this.#stopping.signal, through: generation }).catch(unlessOnlyVersionsStay)

@@ -1,10 +1,11 @@
-import type {
-  DatabaseRecord,
-  ListRequest,
-  MetadataRecord,
-  OverviewResult,
-  Principal,
-  ReplicaMap,
+import {
+  type DatabaseRecord,
+  isSharedLog,
+  type ListRequest,
+  type MetadataRecord,
+  type OverviewResult,
+  type Principal,
+  type ReplicaMap,
 } from '@dbcluster/protocol'
 import type { Answers } from '../answers.js'
 import { Census } from '../census.js'
@@ -64,6 +65,7 @@ export class Health {
     const { coordinator, network, nowMs } = this.#components
     const changes = new Changes(network.peerId)
     const onRecord = (record: MetadataRecord): readonly Happening[] => {
+      if (record.kind === 'database' && isSharedLog(record.name)) return []
       if (record.kind === 'database') this.census.observe(record)
       return changes.onRecord(record)
     }

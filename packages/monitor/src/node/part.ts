@@ -40,6 +40,7 @@ interface WatchedConfig {
 interface WatchedCoordinator extends Omit<HealthComponents['coordinator'], 'ownReplica'> {
   readonly ask: ScrubCoordinator['ask']
   readonly record: ScrubCoordinator['record']
+  readonly records: ScrubCoordinator['records']
   readonly doubtedMembers: Vitals['doubtedMembers']
   readonly places: PlacesStatus | undefined
   database(name: string): DatabaseRecord | undefined

@@ -12,6 +12,7 @@ export interface ScrubCoordinator {
   database(name: string): DatabaseRecord | undefined
   /** Also of a deleted database. */
   record(name: string): DatabaseRecord | undefined
+  records(prefix: string): readonly DatabaseRecord[]
   databases(prefix: string, range?: NameRange): readonly DatabaseRecord[]
   /** Verifies this node's replica, and starts a repair if it is damaged. */
   ask(request: {

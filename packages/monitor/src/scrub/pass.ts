@@ -1,5 +1,5 @@
 import { effectiveReplicas, toldCondition } from '@dbcluster/metadata'
-import type { DatabaseRecord } from '@dbcluster/protocol'
+import { type DatabaseRecord, SHARED_LOG_PREFIX } from '@dbcluster/protocol'
 import type { ScrubComponents, Verdict } from './components.js'
 
 /** Records that a pass reads at once. */
@@ -97,7 +97,10 @@ export class Pass {
   #nextNames(): readonly string[] {
     const { after, only } = this.state
     if (only !== undefined) return after === '' ? [only] : []
-    return this.#components.coordinator.databases('', { after: after ?? '', limit: PAGE }).map(({ name }) => name)
+    const { coordinator } = this.#components
+    // The names of shared logs sort before all others.
+    const logs = coordinator.records(SHARED_LOG_PREFIX).filter(({ name }) => name > (after ?? ''))
+    return [...logs, ...coordinator.databases('', { after: after ?? '', limit: PAGE })].map(({ name }) => name)
   }
 
   async #step(name: string, { visit }: Round): Promise<void> {

@@ -1,5 +1,11 @@
 import { databaseHealth, toldCondition } from '@dbcluster/metadata'
-import { type ActivityPeriod, type DatabaseRecord, finalName, splitInternalName } from '@dbcluster/protocol'
+import {
+  type ActivityPeriod,
+  type DatabaseRecord,
+  finalName,
+  isSharedLog,
+  splitInternalName,
+} from '@dbcluster/protocol'
 import { ActivitySeries, type Step } from './activity-series.js'
 import { addRequests, type UsageDelivery } from './tallies.js'
 import { type UsageEntry, UsageTable } from './usage-table.js'
@@ -70,7 +76,7 @@ export class UsageLedger {
     const { name, decree, deleted, established } = record
     const known = this.#byName.get(name)
     if (known !== undefined && (deleted || known.clusterId !== decree.clusterId)) this.#forget(name, known)
-    if (deleted || !established || finalName(name) !== name) return
+    if (deleted || !established || finalName(name) !== name || isSharedLog(name)) return
     const tracked = this.#byName.get(name) ?? newTracked(record)
     this.#byName.set(name, tracked)
     const { status } = databaseHealth(record, (peerId) => toldCondition(record, peerId))

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import type { DatabaseRecord } from '@dbcluster/protocol'
+import { type DatabaseRecord, sharedLogName } from '@dbcluster/protocol'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { parse } from 'yaml'
 import { CONDITIONS } from '../../src/health/conditions.js'
@@ -337,4 +337,13 @@ describe('events', () => {
     for (let index = 0; index < EVENT_APPS_MAX; index += 1) create(`app${index}_one`)
     expect(await texts('a', keyOf('y'))).toEqual(['db-c is down'])
   })
+})
+
+test('a shared log is no database, no problem and no event', async () => {
+  start(database('x_one', AWAKE))
+  const before = await network.overview('a')
+  const log = sharedLogName(['a', 'b', 'c'])
+  for (const told of [AWAKE, TWO_LOST]) network.change(database(log, told))
+  const { databases, problems, events } = await network.overview('a')
+  expect([databases, problems, events]).toEqual([before.databases, [], before.events])
 })

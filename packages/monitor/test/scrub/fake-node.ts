@@ -1,5 +1,5 @@
 import type { NameRange } from '@dbcluster/metadata'
-import type { DatabaseRecord, Logger, ReplicaState } from '@dbcluster/protocol'
+import { type DatabaseRecord, isSharedLog, type Logger, type ReplicaState } from '@dbcluster/protocol'
 import type { ScrubCoordinator, Stored, Verdict } from '../../src/scrub/components.js'
 
 const nothing = (): void => undefined
@@ -64,8 +64,12 @@ export class FakeCoordinator implements ScrubCoordinator {
     return this.record(name)?.deleted === false ? this.record(name) : undefined
   }
 
+  records(prefix: string): DatabaseRecord[] {
+    return this.#names.flatMap((name) => (name.startsWith(prefix) && this.record(name)) || [])
+  }
+
   databases(_prefix: string, { after = '', limit = Number.POSITIVE_INFINITY }: NameRange = {}): DatabaseRecord[] {
-    const from = this.#names.findIndex((name) => name > after)
+    const from = this.#names.findIndex((name) => name > after && !isSharedLog(name))
     return from < 0 ? [] : this.#names.slice(from, from + limit).flatMap((name) => this.database(name) ?? [])
   }
 

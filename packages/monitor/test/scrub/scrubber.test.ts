@@ -1,3 +1,4 @@
+import { sharedLogName } from '@dbcluster/protocol'
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
 import type { Verdict } from '../../src/scrub/components.js'
 import { REQUESTS_MAX, Scrubber, type ScrubberState } from '../../src/scrub/scrubber.js'
@@ -220,4 +221,12 @@ test('a stop waits for the write that removes an erased name', async () => {
   const atStop = scrubber.stop().then(() => file.json)
   await pass(1_000)
   expect(await atStop).not.toContain(name)
+})
+
+test('a pass visits each shared log once', async () => {
+  const log = sharedLogName(['a', 'b', 'c'])
+  start(250)
+  coordinator.put(database(log, ASLEEP))
+  await pass(11 * MINUTE)
+  expect(coordinator.visited).toEqual([log, ...names(250)])
 })

@@ -1,6 +1,7 @@
 import {
   createChecker,
   decodeMessage,
+  isSharedLog,
   type LeasePacket,
   LeasePacketSchema,
   type MetadataRecord,
@@ -53,7 +54,7 @@ export const createLeaseService = (
       if (record.kind === 'database') {
         databases.onRecordChanged(record)
         pageLogs.review(record.name)
-        stamper.onRecordChanged(record)
+        if (!isSharedLog(record.name)) stamper.onRecordChanged(record)
       }
       if (record.kind === 'key' && (record.revoked || record.without || record.grant?.reuse))
         processes.onKeyRevoked(record.id)

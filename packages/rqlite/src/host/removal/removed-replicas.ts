@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import type { CopyPosition, LogRead, SettingValues } from '@dbcluster/protocol'
+import { type CopyPosition, isSharedLog, type LogRead, type SettingValues } from '@dbcluster/protocol'
 import { readCommitted } from '../../history/read-committed.js'
 import type { LogRange } from '../../history/replica-logs.js'
 import { raftLogEnd, raftLogFile } from '../../internals/raft-log.js'
@@ -52,11 +52,12 @@ export class RemovedReplicas {
     this.#dataDir = dataDir
   }
 
-  /** All quarantined replicas of deleted or replaced databases, the oldest first. */
+  /** All quarantined replicas of deleted or replaced databases, the oldest first. Shared logs get no backup and no restore. */
   async list(): Promise<readonly RemovedReplica[]> {
     const found = new Map<string, RemovedReplica | undefined>()
     for (const entry of await quarantined(this.#dataDir)) {
-      const { directory } = entry
+      const { directory, name } = entry
+      if (isSharedLog(name)) continue
       try {
         found.set(directory, this.#known.has(directory) ? this.#known.get(directory) : await lookInto(entry))
       } catch {
