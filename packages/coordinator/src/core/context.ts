@@ -18,12 +18,13 @@ import type { CoordinatorConfig } from './config.js'
 import type { CoordinatorEffect, LogEffect } from './events.js'
 import { AcceptorTable } from './network/consensus/acceptor-table.js'
 import { UnstoredReports } from './unstored-reports.js'
+import { UNWRITTEN, type WrittenFiles } from './written-files.js'
 
 /** Records in one gossip or direct message. */
 const RECORDS_PER_MESSAGE = 100
 
 /** The configuration and the identity of a core. */
-export type ContextInit = Pick<CoreContext, 'config' | 'self' | 'host'>
+export type ContextInit = Pick<CoreContext, 'config' | 'self' | 'host'> & { readonly files?: WrittenFiles | undefined }
 
 /** The state that all parts of the core share, the input of the current step, and its effects. It knows none of the parts. */
 export abstract class CoreContext {
@@ -31,6 +32,7 @@ export abstract class CoreContext {
   readonly self: RosterMember
   /** Where other nodes reach replicas here: a name or an address. */
   readonly host: string
+  readonly files: WrittenFiles
   readonly table: MetadataTable
   readonly acceptors = new AcceptorTable()
   readonly connected = new Set<string>()
@@ -66,7 +68,8 @@ export abstract class CoreContext {
   protected freshIds = 0
   readonly #unstored = new UnstoredReports()
 
-  constructor({ config, self, host }: ContextInit) {
+  constructor({ config, self, host, files = UNWRITTEN }: ContextInit) {
+    this.files = files
     this.config = config
     this.self = self
     this.host = host

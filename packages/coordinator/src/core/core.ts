@@ -6,6 +6,7 @@ import { type Receivers, receive } from './handlers.js'
 import { ReplicaCount } from './network/replica-count.js'
 import { createParts, type Parts } from './parts.js'
 import { type OwnReplica, ownReplica } from './replica/awake-because.js'
+import { type OwnSleep, ownSleep, type StoppedFiles } from './replica/sleeps.js'
 
 /** Work that is still due after this many rounds runs in the next step. */
 const MAX_ROUNDS = 10
@@ -35,6 +36,11 @@ export class CoordinatorCore extends CoreContext {
   /** What is known of the replica of a database here. */
   ownReplica(name: string): OwnReplica {
     return ownReplica(this.#receivers, name)
+  }
+
+  /** The sleep that the files of a replica here are in, for its shared log. */
+  ownSleep(name: string, files: StoppedFiles): OwnSleep | undefined {
+    return ownSleep(this.parts.replicas.inspect(name), files)
   }
 
   /**

@@ -4,6 +4,7 @@ import type { ContentHash, DbClusterError, Logger, NodeInfo, StopRecord } from '
 import type { LogPosition, ReplicaNews, Verified } from '@dbcluster/rqlite'
 import type { CoordinatorEffect } from '../core/events.js'
 import type { FoundReplica, HostAnswer, PortOffer, PortWish, RaftSeen } from '../core/host-questions.js'
+import type { WrittenFiles } from '../core/written-files.js'
 
 /** The effects of one or more types. */
 export type EffectOf<T extends CoordinatorEffect['type']> = Extract<CoordinatorEffect, { readonly type: T }>
@@ -107,6 +108,8 @@ export interface CoordinatorComponents {
   readonly ports: PortSource
   readonly replicas: ReplicaHost
   readonly gates: QueryGates
+  /** @default sleeping replicas take no writes */
+  readonly files?: WrittenFiles
   /** Hashes the content of a sleeping replica; undefined if it wakes meanwhile. */
   readonly hashContent: (name: string) => PromiseLike<ContentHash | undefined>
   /** Hashes an awake replica at a committed entry. */

@@ -13,6 +13,7 @@ import { type AdmissionWait, admissionWait } from '../core/network/roster/admiss
 import type { PlaceCounts } from '../core/places/places.js'
 import type { OwnReplica } from '../core/replica/awake-because.js'
 import { certainStop, type SleepQuestion, voteOnSleep } from '../core/replica/sleep-proofs.js'
+import type { OwnSleep, StoppedFiles } from '../core/replica/sleeps.js'
 import { isStopping } from './interrupted.js'
 
 /** What a coordinator knows now. Nothing here changes its state, and a coordinator that does not run knows nothing. */
@@ -47,6 +48,11 @@ export abstract class CoordinatorView {
 
   ownReplica(name: string): OwnReplica {
     return this.core?.ownReplica(name) ?? { awakeBecause: undefined, leaderless: false }
+  }
+
+  /** The sleep that the files of the local replica are in, for its shared log. */
+  ownSleep(name: string, files: StoppedFiles): OwnSleep | undefined {
+    return this.core?.ownSleep(name, files)
   }
 
   /** The stop record of the local replica, if it may begin a proof of sleep. */

@@ -63,13 +63,13 @@ export class Coordinator extends CoordinatorView {
 
   /** @throws DbClusterError `STORE_CORRUPT` if the stored state cannot be read; `VERSION_TOO_OLD` */
   async start({ founder }: { readonly founder: boolean }): Promise<void> {
-    const { store, messenger, ports, incarnation, describeSelf } = this.#components
+    const { store, messenger, ports, incarnation, describeSelf, files } = this.#components
     const memory = await loadMemory(store, this.#pool)
     const known = readVersion(withLevel(describeSelf()).version).level
     if (memory.level !== undefined && memory.level > known)
       throw versionTooOld('the metadata store', memory.level, known)
     const self = { peerId: messenger.peerId, incarnation }
-    this.core = new CoordinatorCore({ config: resolveConfig(this.#init), self, host: ports.host, memory })
+    this.core = new CoordinatorCore({ config: resolveConfig(this.#init), self, host: ports.host, memory, files })
     const receive = (message: IncomingMessage): void => this.#receive(message)
     this.#unsubscribe = [
       messenger.handleMessages(NODE_PROTOCOL, receive),

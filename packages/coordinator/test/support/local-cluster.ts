@@ -61,6 +61,10 @@ export class LocalNode {
   checksum: number | undefined
   /** What its host finds in the files of a replica. */
   verified: Verified | undefined = {}
+  /** Where deltas have moved the end of its replica's log. */
+  written: { lastIndex: number; lastTerm: number } | undefined
+  /** Whether a pledge binds its replica. */
+  isBound = false
   readonly #cluster: LocalCluster
   readonly #unwritten: CoordinatorEffect[] = []
 
@@ -75,6 +79,7 @@ export class LocalNode {
       self,
       host,
       memory,
+      files: { endOf: (_name, stopped) => this.written ?? stopped, mayHold: () => !this.isBound },
     })
   }
 

@@ -6,6 +6,7 @@ import type { PendingCopy } from '../events.js'
 import type { CopyChoice, CopyStep } from '../replica/copy-steps.js'
 import type { ReconcileContext } from '../replica/reconcile-context.js'
 import type { Replica } from '../replica/replica.js'
+import { currentStop } from '../written-files.js'
 import { ballotDeadline, beginBallot } from './ballots.js'
 import { close, isOver } from './holding.js'
 
@@ -25,8 +26,9 @@ export const leadsCopy = (replica: Replica | undefined): boolean => {
 
 /** Begins a copy. Does nothing if the local replica has no stop record, or is held. */
 export const beginCopy = (pass: ReconcileContext, choice: CopyChoice): void => {
-  const { name, clusterId, stopped, run, copy } = pass.saved
-  if (stopped?.run !== run || copy !== undefined) return
+  const { name, clusterId, copy } = pass.saved
+  const stopped = currentStop(pass.context.files, pass.saved)
+  if (stopped === undefined || copy !== undefined) return
   const request = { type: 'DATABASE_COPY_CHECK', name, clusterId, newcomer: choice.newcomer.raftId, stopped } as const
   const [silent, untilMs] = [choice.participants.map(peerOfRaftId), pass.nowMs + LIMITS_MS.checking]
   pass.become({ copying: { step: 'checking', request, choice, term: stopped.lastTerm, silent, againMs: 0, untilMs } })

@@ -149,7 +149,8 @@ const sleepsAt = (pass: ReconcileContext, { run, lastIndex, lastTerm, voters }: 
 
 const mayHold = (pass: ReconcileContext, attempt: Attempt): boolean => {
   const { stopped, placement } = attempt.plan
-  return placement.copyTerm > (pass.saved.copyTerm ?? 0) && sleepsAt(pass, stopped) && !isOver(pass, attempt)
+  const isNew = placement.copyTerm > (pass.saved.copyTerm ?? 0) && !isOver(pass, attempt)
+  return isNew && sleepsAt(pass, stopped) && pass.context.files.mayHold(pass.saved.name)
 }
 
 const isParticipant = ({ context, replica, saved }: ReconcileContext, { plan }: Attempt): boolean =>

@@ -2,6 +2,7 @@ import { settingsOf } from '@dbcluster/metadata'
 import type { StopRecord } from '@dbcluster/protocol'
 import { allPlacesTaken, nodesOf } from '../database/place-shortage.js'
 import type { NetworkView } from '../database/placement/repair-facts.js'
+import { currentStop } from '../written-files.js'
 import { tooLargeToSleep } from './large.js'
 import type { Hosting } from './reconcile-context.js'
 import { staysAwakeFor } from './repair-wake.js'
@@ -33,7 +34,6 @@ export const ownReplica = (
   name: string,
 ): OwnReplica => {
   const replica = hosting.replicas.get(name)
-  const { run, stopped } = replica?.saved ?? {}
   return {
     awakeBecause: awakeBecause(hosting, replica),
     get waitsBecause() {
@@ -46,7 +46,7 @@ export const ownReplica = (
     leads: replica?.watch.leads === true,
     isUp: replica?.phase === 'up',
     isStopping: replica?.phase === 'stopping',
-    stopped: replica?.phase === 'asleep' && stopped?.run === run ? stopped : undefined,
+    stopped: replica?.phase === 'asleep' ? currentStop(hosting.context.files, replica.saved) : undefined,
   }
 }
 

@@ -81,7 +81,7 @@ export const comparisonOf = (
         ? 'agrees'
         : 'pending'
     }
-    if (!isScrub || stopped.run === 0) return 'agrees'
+    if (!isScrub || isAsCreated(pass)) return 'agrees'
   }
   if (own === undefined || (stopped === undefined && integrity.wantsComparison)) {
     const { hashing } = integrity
@@ -155,8 +155,11 @@ const isHashDue = (pass: ReconcileContext): boolean => {
   // The current time instead of that of the stop could make all sleeping replicas hash at once.
   if (!integrity.wantsComparison && replica.processSinceMs < replica.hashedMs + COMPARE_EVERY_MS) return false
   if (stopped?.checksum !== undefined) return isContradicted(pass)
-  return stopped?.run !== 0 && integrity.verifiedMs !== undefined
+  return !isAsCreated(pass) && integrity.verifiedMs !== undefined
 }
+
+const isAsCreated = ({ stopped, writtenIndex }: ReconcileContext): boolean =>
+  stopped?.run === 0 && writtenIndex === undefined
 
 const hash = (pass: ReconcileContext, at: Position): boolean => {
   const { hashing } = pass.integrity

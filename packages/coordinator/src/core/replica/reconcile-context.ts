@@ -14,6 +14,7 @@ import type { CoordinatorEffect, LocalReplica, LogEffect } from '../events.js'
 import type { Leases } from '../network/consensus/leases.js'
 import type { Health } from '../network/health.js'
 import type { Sync } from '../network/sync.js'
+import { currentStop } from '../written-files.js'
 import { type Findings, lastingFindings, withoutUndefined } from './findings.js'
 import type { Integrity } from './integrity.js'
 import { NEVER, type Replica, type ReplicaKey, type Report, runOf } from './replica.js'
@@ -179,8 +180,14 @@ export class ReconcileContext {
     if (replica.phase !== 'asleep' || record === undefined || !this.hosting.sync.synced) return undefined
     // The replica may have stopped in this pass. Its report is then not in the record yet.
     const reported = this.reported ? { ...this.reported, run: saved.run } : this.stateOf(context.self.peerId)
-    const holds = reported?.status === 'stopped' && runOf(reported) === saved.run && saved.stopped?.run === saved.run
-    return holds ? saved.stopped : undefined
+    const holds = reported?.status === 'stopped' && runOf(reported) === saved.run
+    return holds ? currentStop(context.files, saved) : undefined
+  }
+
+  /** Where the replica's log ends, if it has taken deltas in its present sleep. */
+  get writtenIndex(): number | undefined {
+    const current = this.replica.phase === 'asleep' ? currentStop(this.context.files, this.saved) : undefined
+    return current === this.saved.stopped ? undefined : current?.lastIndex
   }
 
   /** What this node reports about the replica in its present run, after this pass. */
@@ -189,9 +196,9 @@ export class ReconcileContext {
     return this.reported ?? (state !== undefined && runOf(state) === this.saved.run ? state : undefined)
   }
 
-  /** Names the replica's present sleep or awake period. */
+  /** Names the replica's present sleep or awake period. Each delta begins a new one, because the files change. */
   get period(): string {
-    return `${this.saved.run} ${this.replica.phase}`
+    return `${this.saved.run} ${this.writtenIndex ?? this.replica.phase}`
   }
 
   get integrity(): Integrity {

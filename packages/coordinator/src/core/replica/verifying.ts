@@ -101,8 +101,10 @@ const awaitsStart = ({ replica, own }: ReconcileContext): boolean =>
   replica.phase === 'up' && replica.process === 'down' && own?.disputes !== true
 
 /** A large replica falls asleep without checksums. One with `hasEarlierFiles` gets them together with the other replicas. */
-const needsChecksum = ({ stopped, integrity, replica, states }: ReconcileContext): boolean => {
+const needsChecksum = (pass: ReconcileContext): boolean => {
+  const { stopped, integrity, replica, states } = pass
   if (stopped === undefined || stopped.checksum !== undefined || integrity.verifiedMs !== undefined) return false
+  if (pass.writtenIndex !== undefined) return integrity.wantsComparison === true
   const hasJustSlept = replica.processSinceMs > 0
   return hasJustSlept || integrity.wantsComparison === true || states.some(({ checksum }) => checksum !== undefined)
 }
@@ -110,7 +112,8 @@ const needsChecksum = ({ stopped, integrity, replica, states }: ReconcileContext
 const noteAnswer = (pass: ReconcileContext, { question, answer, error }: HostAnswer<'verifyReplica'>): void => {
   const { stopped, nowMs, replica, integrity } = pass
   if (stopped !== undefined && stopped.checksum === undefined) {
-    const { checksum } = answer ?? {}
+    // A stored record must not count deltas, which a power cut can take back. Written replicas are compared by their rows.
+    const checksum = pass.writtenIndex === undefined ? answer?.checksum : undefined
     pass.noteIntegrity({ verifiedMs: nowMs })
     if (checksum !== undefined) {
       pass.save({ stopped: { ...stopped, checksum } })
