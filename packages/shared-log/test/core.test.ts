@@ -4,7 +4,7 @@ import { LOG, Nodes } from './support/nodes.js'
 
 const namesOf = (app: string, count: number): string[] => Array.from({ length: count }, (_, at) => `${app}_${at}`)
 const foreign = (number: number, trimmed = 0): Entry => ({
-  ...{ number, shift: 0, settled: trimmed, trimmed, lastDelta: 0 },
+  ...{ number, shift: 0, settled: trimmed, passed: 0, trimmed, lastDelta: 0 },
   ...{ writer: 'another', deltas: [], closes: [] },
 })
 

@@ -32,7 +32,7 @@ export class SharedLogCore {
     return this.#logOf(name)?.isBehind(name) ?? false
   }
 
-  /** Whether this node has no mark and no work for the log, and the log keeps no delta. A log that sleeps earlier is woken again. */
+  /** Whether this node has no mark and no work for the log, and all voters are done with its deltas. A log that sleeps earlier is woken again. */
   isIdle(log: string): boolean {
     return this.#logs.get(log)?.isIdle ?? true
   }

@@ -29,6 +29,8 @@ export interface LogState {
   readonly shift: number
   /** A majority of the replicas has synced each delta up to this entry. */
   readonly settled: number
+  /** All voters have synced the log up to this entry, or have noticed that they missed it. */
+  readonly passed: number
   /** The entries up to this one are deleted. It is at most `settled`. */
   readonly trimmed: number
   /** The newest entry that has a delta. */
@@ -46,7 +48,7 @@ export interface Entry extends LogState {
 }
 
 /** A log without entries. */
-export const EMPTY_LOG: LogState = { number: 0, shift: 0, settled: 0, trimmed: 0, lastDelta: 0 }
+export const EMPTY_LOG: LogState = { number: 0, shift: 0, settled: 0, passed: 0, trimmed: 0, lastDelta: 0 }
 
 /** Whether two replicas of one Raft cluster end with the same entry. */
 export const isSamePosition = (a: Position, b: Position): boolean => a.index === b.index && a.term === b.term

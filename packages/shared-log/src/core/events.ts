@@ -20,6 +20,7 @@ export interface Sleeper {
 
 /** What the core reads of its node during a step. Each answer comes from memory. */
 export interface Host {
+  /** Undefined must mean that there is none. So the shell loads a sleeper before an event names it, and while it appends to it. */
   sleeperOf(name: string): Sleeper | undefined
   /**
    * Whether the delta no longer depends on the log, as far as this node is concerned. Either the replica here has committed that
@@ -43,6 +44,8 @@ export interface Progress {
 /** A write that the executor has run on the sleeper at `base`. */
 export interface Proposal extends Omit<Delta, 'position'> {
   readonly id: string
+  /** The index that it takes in its database's Raft log. */
+  readonly index: number
   /** Apps get equal shares of an entry. */
   readonly app: string
 }

@@ -100,7 +100,7 @@ export class Log {
       case 'refusal':
         return this.writer.onAnswer(from, message)
       case 'close':
-        return this.writer.onClose(message)
+        return this.writer.onClose(from, message)
       case 'report':
         return this.writer.onReport(from, message)
     }

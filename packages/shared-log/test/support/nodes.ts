@@ -63,14 +63,8 @@ export class Nodes {
   write(...names: readonly string[]): void {
     for (const name of names) {
       const [app = ''] = name.split('_')
-      const proposal = {
-        id: name,
-        name,
-        app,
-        sleep: SLEEP,
-        base: this.positionOf('A', name),
-        content: new Uint8Array(800),
-      }
+      const base = this.positionOf('A', name)
+      const proposal = { id: name, name, app, sleep: SLEEP, base, index: base.index + 1, content: new Uint8Array(800) }
       this.#later('A', { type: 'writeProposed', proposal })
     }
     this.#drain()

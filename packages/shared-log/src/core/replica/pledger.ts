@@ -4,6 +4,9 @@ import type { MessageOf } from '../events.js'
 import type { Lacks } from './lacks.js'
 import type { Mark } from './mark.js'
 
+/** A node waits for the writer for this share of a release's time. */
+const WRITER_SHARE = 0.3
+
 type Request = MessageOf<'request'>
 
 /** A caller who wants to start or hold a replica. */
@@ -24,8 +27,8 @@ export class Pledger {
   #blindShift: number | undefined
   /** Requests that wait for the mark, by their ids. */
   readonly #requests = new Map<string, { readonly from: string; readonly request: Request }>()
-  /** The ids of the closes that this node waits for, by database. */
-  readonly #closing = new Map<string, string>()
+  /** The closes that this node waits for, by database. */
+  readonly #closing = new Map<string, { readonly id: string; readonly sinceMs: number }>()
   #releases: Release[] = []
   #repeatAtMs = 0
 
@@ -78,7 +81,7 @@ export class Pledger {
     this.#releases.push({ askId, name, untilMs: node.nowMs + node.config.timeoutMs })
     if (this.#closing.has(name)) return
     // The id is new, so the writer logs it after the last pledge of this replica.
-    this.#closing.set(name, node.freshId())
+    this.#closing.set(name, { id: node.freshId(), sinceMs: node.nowMs })
     this.#requestClose(name)
   }
 
@@ -86,7 +89,7 @@ export class Pledger {
     if (entry.shift > before.shift) this.#endShiftsBefore(entry.shift)
     if (this.#closing.size === 0) return
     const closes = new Set(entry.closes)
-    for (const [name, id] of this.#closing) if (closes.has(id)) this.#note(name, null)
+    for (const [name, { id }] of this.#closing) if (closes.has(id)) this.#note(name, null)
     this.#answerReleases()
   }
 
@@ -132,9 +135,13 @@ export class Pledger {
   }
 
   #requestClose(name: string): void {
-    const id = this.#closing.get(name)
-    if (id === undefined || !this.#isPledged(name) || this.#log.isLost) return
-    this.#log.sendToWriter({ type: 'close', log: this.#log.id, id, name })
+    const { node, id: log, isLost } = this.#log
+    const closing = this.#closing.get(name)
+    if (closing === undefined || !this.#isPledged(name) || isLost) return
+    const message = { type: 'close', log, id: closing.id, name } as const
+    this.#log.sendToWriter(message)
+    // The writer's node may be dead while its rqlited leads. Any node can log a close, which costs the writer all its pledges.
+    if (node.nowMs >= closing.sinceMs + node.config.timeoutMs * WRITER_SHARE) node.send(node.config.peerId, message)
   }
 
   #answerReleases(): void {

@@ -97,11 +97,13 @@ export class Syncer {
     this.#catchUpAtMs = this.#after(this.#catchUps)
   }
 
-  /** Whether this node waits for an entry: one that ends the shift of its mark, deletes deltas, or has yet to arrive. */
+  /** Whether this node waits for an entry: one that ends the shift of its mark, deletes deltas, shows that no node lags, or has yet to arrive. */
   get #needsWriter(): boolean {
     const { log, mark } = this.#components
     const { state, knownEnd } = log
-    return mark.shift !== undefined || state.trimmed < state.lastDelta || state.number < knownEnd
+    return (
+      mark.shift !== undefined || Math.min(state.trimmed, state.passed) < state.lastDelta || state.number < knownEnd
+    )
   }
 
   #beginSync(): void {

@@ -31,10 +31,10 @@ export class Pledges {
   }
 
   /** The delta of a write, if the pledges are for its base. */
-  deltaOf({ name, sleep, base, content }: Proposal): Delta | undefined {
+  deltaOf({ name, sleep, base, index, content }: Proposal): Delta | undefined {
     const pledged = this.#pledged.get(name)
     if (pledged?.sleep !== sleep || !isSamePosition(pledged.position, base)) return undefined
-    return { name, sleep, base, position: { term: pledged.term, index: base.index + 1 }, content }
+    return { name, sleep, base, position: { term: pledged.term, index }, content }
   }
 
   /** Requests the pledges for a write, or repeats the request to the silent voters. */
@@ -68,10 +68,12 @@ export class Pledges {
     return 'pledged'
   }
 
-  /** This writer has committed the delta. The pledges hold for the next one. */
+  /** This writer has committed the delta. Its pledges hold for the next one. Others may have come meanwhile, for the old position. */
   onCommitted({ name, position }: DeltaKey): void {
     const pledged = this.#pledged.get(name)
+    this.#rounds.delete(name)
     if (pledged?.term === position.term) pledged.position = position
+    else this.#pledged.delete(name)
   }
 
   cancelRequest(name: string): void {

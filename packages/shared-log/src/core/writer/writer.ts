@@ -28,9 +28,10 @@ export class Writer {
   readonly #closes = new Set<string>()
   readonly #reports = new Map<string, MessageOf<'report'>>()
   #settled = 0
+  #passed = 0
   #flight: Flight | undefined
   #isSending = false
-  #lastWriteMs = 0
+  #lastWriteMs = Number.NEGATIVE_INFINITY
 
   constructor(log: LogContext) {
     this.#log = log
@@ -56,20 +57,22 @@ export class Writer {
   }
 
   /** The close is logged after the entry in flight, and no later delta rests on the old pledges (S5). */
-  onClose({ id, name }: MessageOf<'close'>): void {
-    if (!this.#isWriter || this.#closes.size >= CLOSES_MAX || this.#flight?.entry.closes.includes(id)) return
+  onClose(from: string, { id, name }: MessageOf<'close'>): void {
+    if (!this.#isWriter && from !== this.#log.node.config.peerId) return
+    if (this.#closes.size >= CLOSES_MAX || this.#flight?.entry.closes.includes(id)) return
     this.#pledges.drop(name)
     this.#closes.add(id)
   }
 
   onReport(from: string, report: MessageOf<'report'>): void {
     this.#reports.set(from, report)
-    this.#settled = Math.max(this.#settled, settledBy([...this.#reports.values()], this.#log.majority))
+    const reports = [...this.#reports.values()]
+    this.#settled = Math.max(this.#settled, settledBy(reports, this.#log.majority))
+    this.#passed = Math.max(this.#passed, syncedByAll(reports, this.#log.voters.length))
   }
 
   /** The writer has changed, or the log is lost. */
   onRoleChanged(): void {
-    this.#lastWriteMs = this.#log.node.nowMs
     if (this.#isWriter) return
     this.#proposals.refuseAll('notWriter')
     this.#pledges.dropAll()
@@ -115,7 +118,8 @@ export class Writer {
     this.#proposals.advance()
     if (this.#flight?.writes.length && node.isDue(this.#flight.untilMs)) this.#giveUp(this.#flight)
     if (this.#isSending) return
-    if (this.#flight === undefined && this.#isWriter && state.number >= knownEnd) this.#flight = this.#nextFlight()
+    const mayWrite = this.#isWriter || this.#closes.size > 0
+    if (this.#flight === undefined && mayWrite && state.number >= knownEnd) this.#flight = this.#nextFlight()
     const flight = this.#flight
     if (flight === undefined || !node.isDue(flight.sendAtMs)) return
     flight.sendAtMs = NEVER
@@ -127,16 +131,19 @@ export class Writer {
     const { node, state } = this.#log
     const writes = this.#proposals.hasReady ? this.#proposals.take() : []
     const settled = Math.min(state.number, Math.max(state.settled, this.#settled))
-    const trimmed = Math.max(state.trimmed, Math.min(settled, this.#trimLimit()))
+    const passed = Math.max(state.passed, this.#passed)
+    const trimmed = Math.max(state.trimmed, Math.min(settled, this.#trimLimit(passed)))
     const endsShift = this.#endsShift()
     const frees = (before: number, after: number): boolean => before < after && before < state.lastDelta
-    const isOfUse = endsShift || frees(state.settled, settled) || frees(state.trimmed, trimmed)
+    const isOfUse =
+      endsShift || frees(state.settled, settled) || frees(state.passed, passed) || frees(state.trimmed, trimmed)
     if (writes.length === 0 && this.#closes.size === 0 && !isOfUse) return undefined
     const number = state.number + 1
     const entry: Entry = {
       number,
       shift: state.shift + Number(endsShift),
       settled,
+      passed,
       trimmed,
       lastDelta: writes.length > 0 ? number : state.lastDelta,
       writer: node.config.run,
@@ -150,10 +157,9 @@ export class Writer {
   }
 
   /** Below its bound, the log keeps what an absent node or the backup store still needs. */
-  #trimLimit(): number {
-    const { node, id, voters } = this.#log
-    if (node.host.bytesOf(id) > node.config.keptBytes) return NEVER
-    return Math.min(syncedByAll([...this.#reports.values()], voters.length), node.host.archivedOf(id))
+  #trimLimit(passed: number): number {
+    const { node, id } = this.#log
+    return node.host.bytesOf(id) > node.config.keptBytes ? NEVER : Math.min(passed, node.host.archivedOf(id))
   }
 
   #endsShift(): boolean {
