@@ -16,6 +16,10 @@ ${[...SCENARIOS.values()].map(({ name, about }) => `  ${name.padEnd(20)} ${about
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`)
 
+/** A choice that ends with `-` is the beginning of several names. */
+const isChosen = (name: string, choice = name): boolean =>
+  choice.endsWith('-') ? name.startsWith(choice) : name === choice
+
 /** Seeds are dealt out to the scenarios in turn: `--seeds 1000` is a thousand runs. @returns the exit code */
 const simulate = (
   scenarios: readonly Scenario[],
@@ -67,7 +71,7 @@ const shrinkOne = (scenario: Scenario, seed: number): number => {
 /** Plants each fault and looks for it. @returns the exit code: 1 when one is not found */
 const plant = (only: string | undefined): number => {
   const run = createSimulator()
-  const plants = PLANTS.filter(({ scenario }) => scenario === (only ?? scenario))
+  const plants = PLANTS.filter(({ scenario }) => isChosen(scenario, only))
   let missed = 0
   for (const { name, breaks, scenario, seed, sabotage } of plants) {
     const found = findPlant(run, { scenario, seed, sabotage })
@@ -108,7 +112,7 @@ const main = (): number => {
     },
   })
   const [command] = positionals
-  const scenarios = [...SCENARIOS.values()].filter(({ name }) => [undefined, name].includes(values.scenario))
+  const scenarios = [...SCENARIOS.values()].filter(({ name }) => isChosen(name, values.scenario))
   const [scenario] = scenarios
   if (command === 'plant') return plant(values.scenario)
   if (scenario === undefined || (command !== 'sim' && command !== 'replay' && command !== 'shrink')) {

@@ -4,6 +4,7 @@ import { DAMAGE_FAULTS } from './damage-plants.js'
 import { type RunReport, SCENARIOS, type Simulator } from './run.js'
 import type { Sabotage } from './sabotage.js'
 import { FEWER_FOUNDERS } from './scenarios/equal-nodes.js'
+import { SHARED_LOG_FAULTS } from './shared/shared-plants.js'
 
 /** A fault of the code, and the run that finds it. */
 export interface Plant {
@@ -281,6 +282,7 @@ export const PLANTS: readonly Plant[] = [
     sabotage,
   })),
   ...DAMAGE_FAULTS.map((fault) => ({ ...fault, scenario: 'flipped-bits', seed: 1 })),
+  ...SHARED_LOG_FAULTS,
 ]
 
 /** The first run of this scenario in which a planted fault shows, if one of the next seeds has it. */

@@ -1,7 +1,8 @@
 import { finalName } from '@dbcluster/protocol'
 import { hasLostMajority } from './checks/quiet.js'
 import type { Write } from './model/raft/entry.js'
-import { historyOf, type Query, type Reply, Serving } from './serving.js'
+import type { Query, Reply } from './query.js'
+import { historyOf, Serving } from './serving.js'
 import type { SimNode } from './sim-node.js'
 import type { World } from './world.js'
 
@@ -52,6 +53,13 @@ export class Registers {
         historyOf({ clusterId, recovery: 0 }),
         (key) => content.find((write) => write.key === key)?.value,
       )
+  }
+
+  /** The registers of this database begin anew with each empty cluster of its name. */
+  followDeletions(deleted: string): void {
+    this.#world.monitor.onChosen = ({ name, clusterId }) => {
+      if (name === deleted) this.#begin(name, historyOf({ clusterId, recovery: 0 }), () => undefined)
+    }
   }
 
   /** Queries under way. */

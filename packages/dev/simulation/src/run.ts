@@ -32,6 +32,7 @@ import { deleteStorm, givenUp, leftAlone, startFailures, tooFew } from './scenar
 import { rush, rushStorm } from './scenarios/rush.js'
 import { seedStorm, seeds } from './scenarios/seeds.js'
 import { settings } from './scenarios/settings.js'
+import { LOG_SCENARIOS } from './scenarios/shared-logs.js'
 import { sleepCycles, sleepingReads, sleepStorm, stolenHomes, wakeStorm } from './scenarios/sleep.js'
 import { settle } from './settle.js'
 import { World } from './world.js'
@@ -98,6 +99,7 @@ export const SCENARIOS: ReadonlyMap<string, Scenario> = new Map(
     expiry,
     guards,
     mayhem,
+    ...LOG_SCENARIOS,
   ].map((scenario) => [scenario.name, scenario]),
 )
 

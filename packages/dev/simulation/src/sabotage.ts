@@ -1,5 +1,6 @@
 import type { CoordinatorCore, CoordinatorEffect, CoordinatorEvent } from '@dbcluster/coordinator'
 import type { Machine } from './model/machine.js'
+import type { SharedSabotage } from './shared/shared-sabotage.js'
 import type { SimGates } from './sim-gates.js'
 
 /** What a planted fault may read and change of its node. */
@@ -21,6 +22,8 @@ export interface Sabotage {
   readonly effects?: (node: SabotagedNode, effects: readonly CoordinatorEffect[]) => readonly CoordinatorEffect[]
   /** The query path acknowledges writes that the leader has only appended. */
   readonly answersEarly?: boolean
+  /** Creates the fault of one node process in its shared logs. */
+  readonly shared?: () => SharedSabotage
 }
 
 /** Nothing is wrong. */

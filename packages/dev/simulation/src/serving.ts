@@ -1,24 +1,10 @@
 import { effectiveReplicas } from '@dbcluster/metadata'
 import type { StopRecord } from '@dbcluster/protocol'
 import type { RaftServer } from './model/raft/raft-server.js'
+import type { Query, Reply } from './query.js'
 import type { SimNode } from './sim-node.js'
+import type { Ways } from './sleepers.js'
 import type { World } from './world.js'
-
-/** One query of an application. */
-export interface Query {
-  readonly id: string
-  readonly name: string
-  readonly key: string
-  /** The value to write; a read has none. */
-  readonly value?: number
-  /** Virtual time at which nobody waits for it any more. */
-  readonly deadlineMs: number
-}
-
-/** What became of it, and in which history of its database. A write that failed `sure`ly was applied nowhere, and is repeated unless that `isFinal`. */
-export type Reply =
-  | { readonly ok: true; readonly value: number | undefined; readonly history: string }
-  | { readonly ok: false; readonly sure: boolean; readonly why: string; readonly isFinal?: true }
 
 /** Names what goes on from one state: a cluster, as it was recovered last. */
 export const historyOf = ({ clusterId, recovery }: { readonly clusterId: string; readonly recovery: number }): string =>
@@ -70,6 +56,7 @@ export class Serving {
     const placed = effectiveReplicas(record).map(({ peerId }) => peerId)
     if (!placed.includes(node.peerId)) return this.#passOn(task, placed)
     if (!node.gates.isClosed(query.name)) return this.#enter(task)
+    if (node.sleepers !== undefined) return node.sleepers.serve(query, this.#waysOf(task))
     if (query.value === undefined) return this.#readAsleep(task)
     const { turnWaitMs = 0 } = node.core?.ownReplica(query.name) ?? {}
     const isTooLong = turnWaitMs > 0 && turnWaitMs > QUEUE_SHARE * (query.deadlineMs - this.#world.nowMs)
@@ -88,16 +75,32 @@ export class Serving {
   #readAsleep(task: Task): void {
     const { node, query } = task
     const { name, key } = query
-    this.#proofCount += 1
-    const askId = `${name}/proof-${this.#proofCount}`
-    this.#proofs.set(askId, (proof) => {
+    this.#prove(task, (proof) => {
       const directory = node.machine.directory(name)
       const fields = ['clusterId', 'run', 'lastIndex', 'lastTerm'] as const
       const isSame = proof !== undefined && fields.every((field) => directory?.stopRecord?.[field] === proof[field])
       if (directory === undefined || !isSame || node.core?.ownReplica(name).stopped !== proof) return this.#enter(task)
       task.done({ ok: true, value: directory.log.valueAt(key, proof.lastIndex), history: historyOf(directory) })
     })
+  }
+
+  #prove({ node, query: { name } }: Task, then: (proof: StopRecord | undefined) => void): void {
+    this.#proofCount += 1
+    const askId = `${name}/proof-${this.#proofCount}`
+    this.#proofs.set(askId, then)
     node.dispatch({ type: 'asked', askId, request: { kind: 'proveAsleep', name } })
+  }
+
+  #waysOf(task: Task): Ways {
+    const { node, hops, done } = task
+    const again = (why: string): void => this.#lookAgain(task, () => this.serve(task), why)
+    const forward = (peerId: string): void => {
+      const other = this.#world.nodes.find((one) => one.peerId === peerId)
+      if (other && hops < HOPS_MAX && this.#world.network.isConnected(node.peerId, peerId))
+        this.#ask(task, other, again)
+      else again(`${node.peerId} does not reach the writer`)
+    }
+    return { done, again, forward, wake: () => this.#enter(task), prove: (then) => this.#prove(task, then) }
   }
 
   /** Runs behind the gate. A query leaves the gate before it is retried or forwarded. */

@@ -72,7 +72,7 @@ const ensureAgain = (world: World, clients: Clients): void => {
 }
 
 /** Once nothing goes wrong any more every query is answered, and what was acknowledged is there. */
-const readAgain = (world: World, registers: Registers): void => {
+export const readAgain = (world: World, registers: Registers): void => {
   world.runUntil(() => registers.open === 0, QUERIES_WITHIN_MS)
   registers.forgetFailures()
   registers.readAll()

@@ -15,7 +15,8 @@ import { applyWrites, describeNode } from './node-memory.js'
 import type { Sabotage } from './sabotage.js'
 import { SimClock } from './sim-clock.js'
 import { SimGates } from './sim-gates.js'
-import { SimPerformer, type Surroundings } from './sim-performer.js'
+import { type Life, SimPerformer, type Surroundings } from './sim-performer.js'
+import type { Sleepers } from './sleepers.js'
 
 /** What watches a node: told of everything that became real, right after it did. */
 export interface Observer {
@@ -70,6 +71,9 @@ export class SimNode implements Endpoint {
   core: CoordinatorCore | undefined
   ports: PortPool
   gates: SimGates
+  sleepers: Sleepers | undefined
+  /** If set, the sleeping replicas of each process take writes. */
+  createSleepers: ((life: Life) => Sleepers) | undefined
   paused = false
   /** No machine has its volume, so it cannot start. */
   isDetached = false
@@ -120,20 +124,18 @@ export class SimNode implements Endpoint {
     this.ports = this.#createPorts()
     this.gates = this.#createGates()
     this.machine.host = this.host
-    const life = this.#life
-    this.#performer = new SimPerformer(this, this.#init, {
-      isOver: () => this.#life !== life,
+    const number = this.#life
+    const life: Life = {
+      isOver: () => this.#life !== number,
       onPerformed: (effect) => this.#init.observer.performed(this, effect),
       burn: () => this.#burn(),
       goOn: (run) => (this.paused ? void this.#inbox.push(run) : run()),
-    })
+    }
+    this.sleepers = this.createSleepers?.(life)
+    this.#performer = new SimPerformer(this, this.#init, life)
     const self = { peerId: this.peerId, incarnation: this.incarnation }
-    this.core = new CoordinatorCore({
-      config: this.#init.config,
-      self,
-      host: this.host,
-      memory: readMemory(this.store),
-    })
+    const [memory, files] = [readMemory(this.store), this.sleepers?.files]
+    this.core = new CoordinatorCore({ config: this.#init.config, self, host: this.host, memory, files })
     const founder = this.#init.founder && this.core.roster === undefined && !this.store.has('wiped')
     this.dispatch({ type: 'started', founder, info: describeNode(this, this.#init) })
     this.#init.network.connectAll()
@@ -148,6 +150,7 @@ export class SimNode implements Endpoint {
     this.#fill(new Map(this.kept))
     this.#cancelTimer()
     this.gates.end()
+    this.sleepers?.end()
     this.machine.orphan(childDeathShare)
     this.#init.network.disconnectAll(this.peerId)
     this.#init.observer.crashed(this)
@@ -229,7 +232,9 @@ export class SimNode implements Endpoint {
   }
 
   received(from: string, message: NodeMessage): void {
-    this.dispatch({ type: 'messageReceived', from, message })
+    const dispatch = (): void => this.dispatch({ type: 'messageReceived', from, message })
+    if (message.type === 'DATABASE_SLEEP_ASK' && this.sleepers) this.sleepers.beforeVote(message.name, dispatch)
+    else dispatch()
   }
 
   dispatch(event: CoordinatorEvent): void {

@@ -16,6 +16,7 @@ import { simHashes } from './sim-integrity.js'
 import { simNewReplicas, type WritingWorld } from './sim-new-replicas.js'
 import type { HostingNode } from './sim-replicas.js'
 import { simReplicas } from './sim-replicas.js'
+import type { Sleepers } from './sleepers.js'
 
 const SILENT: Logger = {
   error: () => undefined,
@@ -28,6 +29,7 @@ const SILENT: Logger = {
 /** What effects use of the node that performs them. */
 interface PerformingNode extends HostingNode {
   readonly gates: SimGates
+  readonly sleepers: Sleepers | undefined
   readonly disk: { readonly low: number; readonly high: number }
   dispatch(event: CoordinatorEvent): void
   received(from: string, message: NodeMessage): void
@@ -58,7 +60,8 @@ export class SimPerformer extends EffectPerformer {
   readonly #life: Life
 
   constructor(node: PerformingNode, init: Surroundings, life: Life) {
-    super(componentsOf(node, init, life), sinksOf(node, init, life))
+    const components = componentsOf(node, init, life)
+    super(node.sleepers?.wrap(components) ?? components, sinksOf(node, init, life))
     this.#node = node
     this.#life = life
   }

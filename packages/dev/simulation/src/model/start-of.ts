@@ -33,7 +33,10 @@ export const mismatchOf = (
 }
 
 /** The first start after a copy writes the new voters and the term into the directory. */
-export const takeCopiedVoters = ({ copied }: StartReplica, { log, recovery }: Directory): void => {
+export const takeCopiedVoters = (
+  { copied }: { readonly copied?: StartReplica['copied'] | undefined },
+  { log, recovery }: Directory,
+): void => {
   if (copied?.recovery !== recovery || log.term >= copied.term) return
   log.recover(copied.voters)
   log.term = copied.term

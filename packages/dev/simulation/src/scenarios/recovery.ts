@@ -53,7 +53,7 @@ export const recover = (stage: Stage, name: string, lost: readonly SimNode[]): b
 }
 
 /** Kills a majority of the replicas of a database, with their nodes. They stay down until the scenario starts them. */
-const killMajority = (stage: Stage, name: string): readonly SimNode[] => {
+export const killMajority = (stage: Stage, name: string): readonly SimNode[] => {
   const victims = majorityOf(stage, name)
   for (const victim of victims) victim.crash(1)
   stage.faults.keepAbsent(victims)

@@ -104,6 +104,24 @@ export class ClusterRecord {
     }
   }
 
+  /** A shared log has committed a delta, which was made on the entry `base`. Its writer is the only leader of its term. */
+  took(entry: Entry, base: Pick<Entry, 'index' | 'term'>): void {
+    const { index = 0, term = 0 } = this.#committed.at(-1) ?? {}
+    if (index !== base.index || term !== base.term)
+      this.#onBroken(
+        'I4 committed for good',
+        `${this.name}: a delta on ${base.term}/${base.index} is committed, but the database is at ${term}/${index}`,
+      )
+    if ([...this.#leaders.keys()].some((led) => led >= entry.term))
+      this.#onBroken('I4 one leader', `${this.name}: a delta has the term ${entry.term}, which a leader has reached`)
+    this.#committed.push(entry)
+  }
+
+  /** An operator has given up the deltas after this index, with their log. */
+  giveUp(index: number): void {
+    this.#committed.length = Math.min(this.#committed.length, index)
+  }
+
   /**
    * A node writes the first state of a replica. All replicas get the same entries, which count as committed.
    * @returns the log of that replica

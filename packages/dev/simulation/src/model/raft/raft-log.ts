@@ -48,6 +48,12 @@ export class RaftLog {
     return entry
   }
 
+  /** A node folds a delta into the files, without a process. */
+  fold(entry: Entry): void {
+    this.#push(entry)
+    this.term = Math.max(this.term, entry.term)
+  }
+
   /** Takes over what another log has and this one lacks, and drops what contradicts it. @returns the last common index */
   follow(other: RaftLog): number {
     if (this.lastIndex === 0) this.flip = other.flip
