@@ -135,6 +135,7 @@ test.each<[string, string, Remnant, DatabaseRecord | undefined, readonly string[
   ['the last of three replicas of a deleted database', 'kept', ended, { ...living, deleted: true }, THREE],
   ['a replica that differed from its cluster', 'kept', { ...moved, isReplaced: false }, living, THREE],
   ['a replica without a record', 'kept', moved, undefined, THREE],
+  ['a deleted shared log', 'goes', { ...ended, name: sharedLogName(THREE) }, { ...living, deleted: true }, THREE],
 ])('in the quarantine of a drained node, %s %s', (_, verdict, remnant, record, up) => {
   expect(judge(remnant, record, { others: new Set(up), copied: new Set(['copied']) })).toBe(verdict)
 })
@@ -208,4 +209,27 @@ test.each([
   } finally {
     rmSync(dataDir, { recursive: true })
   }
+})
+
+test('an erasure deletes the shared logs in quarantine, and no other database', async () => {
+  const dataDir = mkdtempSync(join(tmpdir(), 'dbcluster-erase-log-'))
+  for (const one of [sharedLogName(THREE), 'app_other'])
+    mkdirSync(join(dataDir, 'quarantine', `${one}.2026-01-01T00-00-00-000Z.aaaaaa`), { recursive: true })
+  const erased = { ...living, deleted: true, erasure: { generation: 1, pending: [HERE] } }
+  const { coordinator, network } = createWorld({ records: [] }).components
+  const remains = new Remains(dataDir)
+  const eraser = await new Promise<Eraser>((resolve) => {
+    const ask = async () => resolve(started) as never
+    const started: Eraser = new Eraser({
+      coordinator: { ...coordinator, ask, records: () => [erased], onChanged: () => () => undefined },
+      ...{ network, remains, backups: undefined, jobs: { erase: async () => undefined } },
+      ...{ peerId: HERE, logger: silentLogger, pageLogs: { settle: async () => undefined } },
+      removedReplicas: { list: async () => [], verify: async () => true, isSound: async () => true },
+    })
+    started.start()
+  })
+  await eraser.stop()
+  const left = await remains.list()
+  rmSync(dataDir, { recursive: true })
+  expect(left.map((one) => one.name)).toEqual(['app_other'])
 })
