@@ -1,10 +1,10 @@
 import { wantedReplicas } from '@dbcluster/metadata'
 import { type DatabaseRecord, isSharedLog } from '@dbcluster/protocol'
 import { type CoreContext, Part } from './context.js'
+import { mayHost } from './database/placement/log-hosts.js'
 import { type NetworkView, nodesUp, standingsOf } from './database/placement/repair-facts.js'
 import { needOf } from './database/placement/repair-need.js'
 import type { VoterStanding } from './database/placement/repair-plan.js'
-import { mayHost } from './logs/log-hosts.js'
 import type { Hosting } from './replica/reconcile-context.js'
 
 /** Databases that are examined between two pauses. That takes a few milliseconds. */

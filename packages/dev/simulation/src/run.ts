@@ -17,6 +17,7 @@ import { damagedTogether, flippedBits } from './scenarios/damage.js'
 import { emptiedInTurn, founding, foundingStorm } from './scenarios/equal-nodes.js'
 import { expiry } from './scenarios/expiry.js'
 import { guards } from './scenarios/guards.js'
+import { logEnds, logStays } from './scenarios/log-life.js'
 import { lostMajority } from './scenarios/lost-majority.js'
 import { onMajority, rollingCreations } from './scenarios/majority.js'
 import { majoritySetBack } from './scenarios/majority-set-back.js'
@@ -100,6 +101,8 @@ export const SCENARIOS: ReadonlyMap<string, Scenario> = new Map(
     guards,
     mayhem,
     ...LOG_SCENARIOS,
+    logStays,
+    logEnds,
   ].map((scenario) => [scenario.name, scenario]),
 )
 

@@ -6,7 +6,7 @@ import {
   SHARED_LOG_PREFIX,
   successorName,
 } from '@dbcluster/protocol'
-import { logsMax } from '../logs/log-hosts.js'
+import { logsMax } from '../database/placement/log-hosts.js'
 import type { Hosting } from './reconcile-context.js'
 
 type Components = Pick<Hosting, 'context' | 'replicas' | 'leases'>

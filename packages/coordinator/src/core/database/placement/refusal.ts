@@ -1,6 +1,6 @@
 import { isSharedLog } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
-import { hasMostLogs } from '../../logs/log-hosts.js'
+import { hasMostLogs } from './log-hosts.js'
 
 /**
  * Why a node accepts no new replica, as a phrase that follows the node's name; undefined if it accepts one.

@@ -1,8 +1,8 @@
 import { effectiveReplicas, pendingMove, toldState, wantedReplicas } from '@dbcluster/metadata'
 import { type DatabaseRecord, isSharedLog } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
-import { mayHost } from '../../logs/log-hosts.js'
 import type { Health } from '../../network/health.js'
+import { mayHost } from './log-hosts.js'
 import type { RepairFacts, VoterCondition, VoterStanding } from './repair-plan.js'
 import { candidateOf } from './spread.js'
 

@@ -1,7 +1,7 @@
 import { effectiveReplicas } from '@dbcluster/metadata'
 import { isSharedLog, isVoterOfLog, LIMITS } from '@dbcluster/protocol'
-import type { CoordinatorConfig } from '../config.js'
-import type { CoreContext } from '../context.js'
+import type { CoordinatorConfig } from '../../config.js'
+import type { CoreContext } from '../../context.js'
 
 /** Whether a node may ever have a replica of this database. A shared log stays on the voters that it is named after. */
 export const mayHost = (name: string, peerId: string): boolean => !isSharedLog(name) || isVoterOfLog(name, peerId)
