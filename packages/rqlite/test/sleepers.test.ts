@@ -3,6 +3,7 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   rmSync,
   statSync,
@@ -16,9 +17,11 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
 import { keptFiles } from '../src/history/kept-entries.js'
 import { RemovedReplicas, type ReplicaHost, type ReplicaNews, ReplicaSizes } from '../src/index.js'
+import { raftLogFile } from '../src/internals/raft-log.js'
 import { replicaFiles } from '../src/internals/replica-files.js'
 import { snapshotFile } from '../src/internals/snapshot-store.js'
 import type { SleeperPosition } from '../src/sleeper/deltas.js'
+import { PositionStore } from '../src/sleeper/position-store.js'
 import { eventually } from './support/eventually.js'
 import { HARMS } from './support/harm.js'
 import { NAME } from './support/host-bench.js'
@@ -204,6 +207,24 @@ test('the history gets the commands from the WAL, and after folds until a hold h
   expect(await history(4)).toEqual({ firstIndex: 6, throughIndex: 6, indexes: [6] })
 })
 
+test('large commands are kept in several files, and a damaged one is a gap', async () => {
+  for (const _ of [3, 4, 5]) await write(`SELECT '${'x'.repeat(600_000)}'`).then(() => host.sleepers.fold(NAME))
+  const kept = keptFiles(join(dataDir, NAME))
+  expect([kept.length, await history(1)]).toEqual([3, { firstIndex: 2, throughIndex: 5, indexes: [3, 4, 5] }])
+  HARMS['a flipped bit'](kept[1]?.path ?? '', 'xxx')
+  expect(await history(1)).toEqual({ firstIndex: 5, throughIndex: 5, indexes: [5] })
+})
+
+test('the store keeps its positions when it writes its journal again', async () => {
+  const [store, position] = [new PositionStore(dataDir), { recovery: 0, run: 1, closed: ['one'] }]
+  const many = (value?: typeof position) => new Map(Array.from({ length: 600 }, (_, at) => [`${at}`, value]))
+  for (const changes of [new Map([['kept', position]]), many(position), many(), new Map([['last', position]])])
+    await store.commit(changes)
+  const read = new PositionStore(dataDir)
+  expect(['kept', '7', 'last'].map((id) => read.get(id))).toEqual([position, undefined, position])
+  expect(readdirSync(join(dataDir, 'sleepers')).sort()).toEqual(['head.json', 'positions.2'])
+})
+
 describe('a sleeper with a synced WAL', () => {
   const store = (name = ''): string => join(dataDir, 'sleepers', name)
   const saved = (): string => join(top, 'saved')
@@ -293,6 +314,11 @@ describe('a sleeper with a synced WAL', () => {
       expect(await verify()).not.toHaveProperty('mended')
     },
   )
+
+  test('is not folded with a damaged Raft log, which the fold would hide', async () => {
+    HARMS['a flipped bit'](raftLogFile(join(dataDir, NAME)), 'CurrentTerm')
+    expect(await host.sleepers.fold(NAME)).toMatchObject({ damage: { kind: 'state' } })
+  })
 
   test('is not folded if both twins are damaged', async () => {
     for (const path of [files().database, snapshotFile(join(dataDir, NAME), '2-4-0')])
