@@ -1,9 +1,9 @@
-import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { StopRecord } from '@dbcluster/protocol'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import type { RaftPeer } from '../../src/index.js'
-import { raftLogEnd } from '../../src/internals/raft-log.js'
+import { currentTerm, raftLogEnd } from '../../src/internals/raft-log.js'
 import { replicaFiles } from '../../src/internals/replica-files.js'
 import { eventually } from '../support/eventually.js'
 import { addressOf, createHostBench, type HostBench, NAME, type TestHost } from '../support/host-bench.js'
@@ -135,17 +135,24 @@ test.each([0, 1])('a replica without any delta after run %i cannot lead, and get
 })
 
 test('a replica whose uncommitted entries reach the index of a fold drops them, and follows', async () => {
+  await wake(all).then(() => sleep(all, 1))
+  const [stale, others] = [three, [one, two]]
+  const { lastIndex } = await positionOf(stale.host.sleepers.position(NAME))
+  // The others forget the next run, so only one log has its entries.
+  for (const { dataDir } of others) cpSync(dataDir, `${dataDir}.saved`, { recursive: true })
   await wake(all)
-  const stale = await leaderOf(all)
-  const others = all.filter((test) => test !== stale)
-  await clientOf(stale).execute([{ sql: CREATE }])
-  const { lastLogIndex: lastIndex } = await clientOf(stale).status()
-  await Promise.all(others.map(({ host }) => host.sleep(NAME, { run: 1, lastIndex })))
-  const tries = Array.from({ length: 6 }, () => clientOf(stale).execute([{ sql: insert('never') }]))
-  expect((await Promise.allSettled(tries)).filter(({ status }) => status === 'fulfilled')).toEqual([])
-  await stale.host.halt(NAME)
+  const leader = await leaderOf(all)
+  for (const sql of [CREATE, insert('never'), insert('never')]) await clientOf(leader).execute([{ sql }])
+  await expectRows([stale], await ask(leader, ROWS))
+  for (const { host } of all) await host.halt(NAME)
+  for (const { dataDir } of others) {
+    rmSync(dataDir, { recursive: true })
+    renameSync(`${dataDir}.saved`, dataDir)
+  }
   expect(await raftLogEnd(directoryOf(stale))).toBeGreaterThanOrEqual(lastIndex + 2)
-  const rows = await writeAsleep(others, [insert('a'), insert('b')])
+  const writer = new Writer(one.host.file(NAME), one.dataDir)
+  await appendAll([one.host, two.host], writer, [CREATE, insert('a')], 1 + (await currentTerm(directoryOf(stale))))
+  const { rows } = writer
   await wake(others)
   await stale.bring({ kind: 'restart' }, 'failed')
   expect(stale.told.at(-1)?.detail).toContain('never committed')
