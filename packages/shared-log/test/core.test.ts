@@ -4,7 +4,7 @@ import { LOG, Nodes } from './support/nodes.js'
 
 const namesOf = (app: string, count: number): string[] => Array.from({ length: count }, (_, at) => `${app}_${at}`)
 const foreign = (number: number, trimmed = 0): Entry => ({
-  ...{ number, shift: 0, settled: trimmed, passed: 0, trimmed, lastDelta: 0 },
+  ...{ number, shift: 0, settled: trimmed, passed: 0, trimmed, lastDelta: 0, isLast: false },
   ...{ writer: 'another', deltas: [], closes: [] },
 })
 
@@ -60,6 +60,21 @@ describe('the cost of writes', () => {
     for (const core of ['A', 'B', 'C'].map((peerId) => nodes.core(peerId)))
       expect([core.isBound('app_one'), core.isIdle(LOG), core.nextMs]).toEqual([false, true, Number.POSITIVE_INFINITY])
   })
+})
+
+test('a log gets its last entry only when its deltas are settled, and then takes no write', () => {
+  const nodes = new Nodes()
+  nodes.keeps = ({ type }) => type === 'sync'
+  nodes.write('app_one')
+  nodes.step('A', { type: 'lastEntryAsked', log: LOG })
+  expect(nodes.count('deleteLog')).toBe(0)
+  for (const peerId of ['A', 'B']) nodes.step(peerId, { type: 'synced', log: LOG, ok: true })
+  nodes.step('A', { type: 'lastEntryAsked', log: LOG })
+  nodes.write('app_two')
+  expect([nodes.count('deleteLog'), nodes.outcomes.get('app_two')]).toEqual([
+    3,
+    { type: 'refused', reason: 'notWriter' },
+  ])
 })
 
 describe('bounds', () => {
