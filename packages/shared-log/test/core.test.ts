@@ -1,10 +1,11 @@
 import { describe, expect, test } from '@jest/globals'
+import { settledBy } from '../src/core/writer/trimming.js'
 import type { Entry } from '../src/index.js'
 import { LOG, Nodes } from './support/nodes.js'
 
 const namesOf = (app: string, count: number): string[] => Array.from({ length: count }, (_, at) => `${app}_${at}`)
 const foreign = (number: number, trimmed = 0): Entry => ({
-  ...{ number, shift: 0, settled: trimmed, passed: 0, trimmed, lastDelta: 0, isLast: false },
+  ...{ number, shift: 0, settled: trimmed, passed: 0, trimmed, lastDelta: 0 },
   ...{ writer: 'another', deltas: [], closes: [] },
 })
 
@@ -60,21 +61,6 @@ describe('the cost of writes', () => {
     for (const core of ['A', 'B', 'C'].map((peerId) => nodes.core(peerId)))
       expect([core.isBound('app_one'), core.isIdle(LOG), core.nextMs]).toEqual([false, true, Number.POSITIVE_INFINITY])
   })
-})
-
-test('a log gets its last entry only when its deltas are settled, and then takes no write', () => {
-  const nodes = new Nodes()
-  nodes.keeps = ({ type }) => type === 'sync'
-  nodes.write('app_one')
-  nodes.step('A', { type: 'lastEntryAsked', log: LOG })
-  expect(nodes.count('deleteLog')).toBe(0)
-  for (const peerId of ['A', 'B']) nodes.step(peerId, { type: 'synced', log: LOG, ok: true })
-  nodes.step('A', { type: 'lastEntryAsked', log: LOG })
-  nodes.write('app_two')
-  expect([nodes.count('deleteLog'), nodes.outcomes.get('app_two')]).toEqual([
-    3,
-    { type: 'refused', reason: 'notWriter' },
-  ])
 })
 
 describe('bounds', () => {
@@ -138,3 +124,15 @@ describe('the caller of a write without a response', () => {
     expect(nodes.outcomes.get('app_one')).toMatchObject({ type })
   })
 })
+
+const report = (synced: number, lacks: Record<string, number> = {}): Parameters<typeof settledBy>[0][number] => ({
+  synced,
+  lacks: Object.entries(lacks).map(([name, from]) => ({ name, from })),
+})
+
+test.each([
+  ['one node is no majority', [report(9)], 0],
+  ['the slower node of a majority counts', [report(9), report(7), report(2)], 7],
+  ['a node does not count for a delta that it lacks', [report(9), report(9, { x: 4 })], 3],
+  ['each database may have another majority', [report(9, { x: 1 }), report(9, { y: 1 }), report(8, { z: 1 })], 8],
+])('%s', (_, reports, settled) => expect(settledBy(reports, 2)).toBe(settled))

@@ -56,7 +56,6 @@ export class LogContext {
   knownEnd = 0
   /** The node of the log's leader, as far as this node knows. No rule of safety depends on it. */
   writer: string | undefined
-  /** The log is deleted, or lost for good. */
   isLost = false
   #wakeAtMs = 0
 

@@ -35,8 +35,6 @@ export interface LogState {
   readonly trimmed: number
   /** The newest entry that has a delta. */
   readonly lastDelta: number
-  /** No entry follows, and all deltas are settled. The log may be deleted. */
-  readonly isLast: boolean
 }
 
 /** One row of a shared log. */
@@ -50,15 +48,7 @@ export interface Entry extends LogState {
 }
 
 /** A log without entries. */
-export const EMPTY_LOG: LogState = {
-  number: 0,
-  shift: 0,
-  settled: 0,
-  passed: 0,
-  trimmed: 0,
-  lastDelta: 0,
-  isLast: false,
-}
+export const EMPTY_LOG: LogState = { number: 0, shift: 0, settled: 0, passed: 0, trimmed: 0, lastDelta: 0 }
 
 /** Whether two replicas of one Raft cluster end with the same entry. */
 export const isSamePosition = (a: Position, b: Position): boolean => a.index === b.index && a.term === b.term

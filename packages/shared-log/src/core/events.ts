@@ -71,10 +71,8 @@ export type LogEvent = { readonly log: string } & (
   | { readonly type: 'writerChanged'; readonly writer: string | undefined }
   /** The local replica of the log has the entries up to `number`. */
   | { readonly type: 'logGrew'; readonly number: number }
-  /** No database seems to use the log any more. That may be wrong. If this node is the writer and the log is at rest, it logs a last entry. */
-  | { readonly type: 'lastEntryAsked' }
-  /** The log is deleted after `deleteLog`, or lost for good. The event is repeated after each start, until the effect `logEnded`. */
-  | { readonly type: 'logDeleted' | 'logLost' }
+  /** The log is deleted, or lost for good. The event is repeated after each start, until the effect `logEnded`. */
+  | { readonly type: 'logLost' }
   /** `unsent` is certain: this attempt will never reach the log. `refused` is the log's own answer under S1. */
   | {
       readonly type: 'entrySent'
@@ -110,7 +108,7 @@ export type SharedLogEvent =
   /** After `answer` with `ok`, the replica has all deltas that rest on its pledges and were committed before this event. */
   | { readonly type: 'currentAsked'; readonly id: string; readonly name: string }
 
-/** An action on one log. At most one of each type is in progress for a log, except `wakeLog` and `deleteLog`. */
+/** An action on one log. At most one of each type is in progress for a log, except `wakeLog`. */
 export type LogEffect =
   /** Commits the entry through the log's rqlited, and deletes the entries up to `entry.trimmed`. Ends with `entrySent`. */
   | { readonly type: 'sendEntry'; readonly entry: Entry }
@@ -136,9 +134,7 @@ export type LogEffect =
   | { readonly type: 'catchUp'; readonly isFinal: boolean }
   /** Wakes the log's database if it sleeps. */
   | { readonly type: 'wakeLog' }
-  /** Deletes this life of the log's database. Each node that reads the last entry asks for that, also after a restart. */
-  | { readonly type: 'deleteLog' }
-  /** The core has forgotten a deleted or lost log. Its voters may get a new one. */
+  /** The core has forgotten a lost log. Its voters may get a new one. */
   | { readonly type: 'logEnded' }
 
 /** An action that the core asks its shell to perform. Results come back as later events, never during the step. */

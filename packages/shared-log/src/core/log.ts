@@ -22,8 +22,6 @@ export class Log {
   /** The steps after the loss of the log. */
   #ending: 'stopping' | 'catchingUp' | 'syncing' | 'unmarking' | 'ended' = 'stopping'
   #endAtMs = 0
-  /** A lost log may have had deltas that only one replica has appended. */
-  #needsAllVoters = false
 
   constructor(node: NodeContext, { log: id, voters, mark, progress }: Extract<SharedLogEvent, { type: 'logOpened' }>) {
     const log = new LogContext(node, id, voters)
@@ -65,12 +63,8 @@ export class Log {
         this.context.writer = event.writer
         if (event.writer !== undefined) this.#syncer.reportSoon()
         return this.writer.onRoleChanged()
-      case 'lastEntryAsked':
-        return this.writer.onLastEntryAsked()
-      case 'logDeleted':
       case 'logLost':
         this.context.isLost = true
-        this.#needsAllVoters = event.type === 'logLost'
         return this.writer.onRoleChanged()
       case 'logGrew':
         return this.#reader.onGrew(event.number)
@@ -128,7 +122,6 @@ export class Log {
     this.#syncer.onApplied(entry.number, before.number)
     this.pledger.onApplied(entry, before)
     this.writer.onApplied(entry, before)
-    if (entry.isLast) this.context.perform({ type: 'deleteLog' })
   }
 
   /** The mark of a lost log goes when each replica has the newest file of any voter. */
@@ -142,7 +135,7 @@ export class Log {
     const isQuiet = this.hasStopped && !this.#syncer.isBusy && !this.#lacks.isMending
     if (this.#ending !== 'stopping' || !isQuiet || !context.node.isDue(this.#endAtMs)) return
     this.#ending = 'catchingUp'
-    context.perform({ type: 'catchUp', isFinal: this.#needsAllVoters })
+    context.perform({ type: 'catchUp', isFinal: true })
   }
 
   #onEndStep(ok: boolean): void {

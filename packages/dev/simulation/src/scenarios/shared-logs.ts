@@ -56,9 +56,6 @@ const logStorm: Scenario = {
     stir(stage, shared, 40_000)
     faults.rage(40_000, world.random.between(1_000, 5_000), FAULTS)
     atRandom(stage, { times: world.random.integer(0, 2), withinMs: 40_000 }, () => cutPower(stage, world.nodes))
-    atRandom(stage, { times: world.random.pick([0, 2, 8]), withinMs: 40_000 }, () => {
-      for (const log of shared.logs) shared.askToDelete(log)
-    })
     world.run(40_000)
     comeToRest(stage, shared)
   },
@@ -215,7 +212,7 @@ const logLoss: Scenario = {
       cluster.giveUp(kept.lastIndex)
       world.monitor.onRecovered(cluster, kept)
     }
-    for (const log of shared.logs) shared.giveUp(log)
+    for (const log of shared.logs) shared.lose(log)
     stir(stage, shared, 20_000)
     faults.rage(20_000, 4_000, FAULTS)
     world.run(20_000)

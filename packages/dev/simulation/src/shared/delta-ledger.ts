@@ -88,7 +88,7 @@ export class DeltaLedger {
   checkExposure(): void {
     for (const last of this.standing) {
       const { cluster, log, delta } = last
-      const exposed = log.isGivenUp ? [] : this.#world.nodes.filter((node) => this.#wouldVoteWithout(node, last))
+      const exposed = log.isLost ? [] : this.#world.nodes.filter((node) => this.#wouldVoteWithout(node, last))
       if (exposed.length > cluster.voters.length / 2)
         this.#world.monitor.fail(
           'I4 exposed write',
@@ -100,8 +100,7 @@ export class DeltaLedger {
   #wouldVoteWithout(node: SimNode, { cluster, delta, entry, log, number }: LastDelta): boolean {
     const [directory, disk] = [node.machine.directory(delta.name), this.#diskOf(node)]
     if (directory === undefined || !cluster.voters.some(({ id }) => id === directory.raftId)) return false
-    const wouldRead =
-      directory.stopRecord !== undefined && disk.marks.has(log.id) && number > log.trimmed && !log.isLost
+    const wouldRead = directory.stopRecord !== undefined && disk.marks.has(log.id) && number > log.trimmed
     return !wouldRead && !disk.keeps(directory, entry)
   }
 

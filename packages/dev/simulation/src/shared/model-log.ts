@@ -43,9 +43,7 @@ export class ModelLog {
   readonly id: string
   readonly members: readonly Member[]
   readonly entries: Entry[] = []
-  /** It is deleted, or an operator has given it up. */
   isLost = false
-  isGivenUp = false
   isAwake = false
   /** If set, this node takes the lead as soon as it can. */
   favourite: SimNode | undefined
@@ -61,11 +59,6 @@ export class ModelLog {
 
   get trimmed(): number {
     return this.entries.at(-1)?.trimmed ?? 0
-  }
-
-  /** The node of its leader. */
-  get writer(): SimNode | undefined {
-    return this.#leader?.node
   }
 
   /** A node that has lost its disk is no member. */

@@ -16,10 +16,7 @@ export const comeToRest = ({ world, faults, registers }: Stage, shared: SharedWo
   world.runUntil(() => registers.open === 0, 15_000)
   const untilMs = world.nowMs + REST_WITHIN_MS
   while (world.nowMs < untilMs && restlessness(shared) !== undefined) {
-    for (const log of shared.logs.filter((one) => !one.isLost && !hasDatabase(shared, one))) {
-      if (hasMajority(log)) shared.askToDelete(log)
-      else shared.giveUp(log)
-    }
+    for (const log of shared.logs) if (!log.isLost && !hasDatabase(shared, log)) shared.lose(log)
     world.run(1_000)
   }
   const why = restlessness(shared)
@@ -40,14 +37,11 @@ const hasDatabase = (shared: SharedWorld, log: ModelLog): boolean =>
     }),
   )
 
-const hasMajority = (log: ModelLog): boolean =>
-  log.members.filter(({ node }) => log.memberOf(node)).length > log.members.length / 2
-
 const restlessness = (shared: SharedWorld): string | undefined => {
   for (const log of shared.logs) {
     const members = log.members.map(({ node }) => node).filter((node) => log.memberOf(node))
     // Such a log waits for an operator, like its databases.
-    if (!hasMajority(log) && !log.isLost) continue
+    if (members.length <= log.members.length / 2 && !log.isLost) continue
     const busy = members.find(
       (node) => shared.diskOf(node).marks.has(log.id) || !shared.shellOf(node)?.core.isIdle(log.id),
     )

@@ -19,7 +19,6 @@ export type Duty =
   | 'fetch files'
   | 'take copied voters'
   | 'salvage the log'
-  | 'log a last entry'
 
 /** A fault between the core of shared logs and its shell, in one process. */
 export interface SharedSabotage {

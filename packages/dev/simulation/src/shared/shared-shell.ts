@@ -33,8 +33,6 @@ export interface SharedSurroundings {
   logsOf(voters: readonly string[]): readonly ModelLog[]
   /** The shell of a node's running process. */
   shellOf(node: SimNode): SharedShell | undefined
-  /** Deletes a log. */
-  remove(log: ModelLog): void
   send(from: SimNode, to: string, message: Message): void
 }
 
@@ -96,7 +94,7 @@ export class SharedShell {
       const [voters, disk] = [log.members.map(({ node }) => node.peerId), this.#disk]
       this.#step({ type: 'logOpened', log: id, voters, mark: disk.marks.get(id), progress: disk.progress.get(id) })
     }
-    if (isLost && !seen?.isLost) this.#step({ type: log.isGivenUp ? 'logLost' : 'logDeleted', log: id })
+    if (isLost && !seen?.isLost) this.#step({ type: 'logLost', log: id })
     if (leader !== seen?.leader) this.dispatch({ type: 'writerChanged', log: id, writer: leader })
     if (visible !== seen?.visible) this.dispatch({ type: 'logGrew', log: id, number: visible })
   }
@@ -212,8 +210,6 @@ export class SharedShell {
         }))
       case 'wakeLog':
         return model.wake()
-      case 'deleteLog':
-        return this.after(this.#around.world.random.between(5, 500), () => this.#around.remove(model))
       case 'logEnded':
         return void this.#disk.ended.add(log)
     }
@@ -264,7 +260,7 @@ export class SharedShell {
   #catchUp(log: ModelLog, isFinal: boolean, peers: readonly SharedShell[]): boolean {
     const members = log.members.filter(({ node }) => log.memberOf(node)).length
     const answered = 1 + peers.filter((peer) => !isFinal || peer.hasStopped(log)).length
-    if (answered < (isFinal ? members : Math.min(members, Math.floor(log.members.length / 2) + 1))) return false
+    if (answered < (isFinal ? members : Math.floor(log.members.length / 2) + 1)) return false
     const names = this.node.machine.directories().filter((name) => this.sleepers.sleeperOf(name)?.log === log.id)
     return names.map((name) => this.#life.isOver() || this.#mend(name, undefined, peers)).every(Boolean)
   }

@@ -88,20 +88,8 @@ export class SharedWorld implements SleeperSurroundings {
     return log
   }
 
-  /** The writer's node believes that no database uses the log. */
-  askToDelete(log: ModelLog): void {
-    if (this.world.sabotage.shared?.().skips === 'log a last entry') return this.remove(log)
-    log.wake()
-    if (log.writer) this.shellOf(log.writer)?.dispatch({ type: 'lastEntryAsked', log: log.id })
-  }
-
-  /** An operator gives up a log that is lost for good. */
-  giveUp(log: ModelLog): void {
-    log.isGivenUp ||= !log.isLost
-    this.remove(log)
-  }
-
-  remove(log: ModelLog): void {
+  /** The log is deleted, or an operator gives it up. */
+  lose(log: ModelLog): void {
     log.isLost = true
     for (const { node } of log.members) this.shellOf(node)?.after(0, () => this.shellOf(node)?.show(log))
   }

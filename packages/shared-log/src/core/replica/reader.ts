@@ -68,8 +68,8 @@ export class Reader {
     if (isReplay) return this.#continueReplay(entries.at(-1)?.number)
     for (const entry of entries) {
       const before = this.#log.state
-      const { number, shift, settled, passed, trimmed, lastDelta, isLast } = entry
-      this.#log.state = { number, shift, settled, passed, trimmed, lastDelta, isLast }
+      const { number, shift, settled, passed, trimmed, lastDelta } = entry
+      this.#log.state = { number, shift, settled, passed, trimmed, lastDelta }
       this.#log.reached(number)
       for (const delta of entry.deltas) this.#lacks.check(delta, number)
       this.#onApplied(entry, before)

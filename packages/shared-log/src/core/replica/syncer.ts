@@ -101,7 +101,6 @@ export class Syncer {
   get #needsWriter(): boolean {
     const { log, mark } = this.#components
     const { state, knownEnd } = log
-    if (state.isLast) return false
     return (
       mark.shift !== undefined || Math.min(state.trimmed, state.passed) < state.lastDelta || state.number < knownEnd
     )

@@ -89,9 +89,9 @@ export class Proposals {
   }
 
   #refusalOf(proposal: Proposal): Refusal | undefined {
-    const { node, id, writer, isLost, state } = this.#log
+    const { node, id, writer, isLost } = this.#log
     const { peerId, waitingBytes, keptBytes } = node.config
-    if (writer !== peerId || isLost || state.isLast) return 'notWriter'
+    if (writer !== peerId || isLost) return 'notWriter'
     if (this.#waiting.has(proposal.name) || this.#isStale(proposal)) return 'stale'
     const ownBytes = this.#bytesByApp.get(proposal.app) ?? 0
     const isCrowded = ownBytes >= waitingBytes - this.#bytes

@@ -44,7 +44,7 @@ export class Writer {
   }
 
   get #isWriter(): boolean {
-    return this.#log.writer === this.#log.node.config.peerId && !this.#log.isLost && !this.#log.state.isLast
+    return this.#log.writer === this.#log.node.config.peerId && !this.#log.isLost
   }
 
   onProposed(proposal: Proposal): void {
@@ -69,15 +69,6 @@ export class Writer {
     const reports = [...this.#reports.values()]
     this.#settled = Math.max(this.#settled, settledBy(reports, this.#log.majority))
     this.#passed = Math.max(this.#passed, syncedByAll(reports, this.#log.voters.length))
-  }
-
-  /** The last entry is a fence: a deletion from outdated metadata could otherwise take deltas with it (S10). */
-  onLastEntryAsked(): void {
-    const { node, id, state } = this.#log
-    const isKept = state.lastDelta <= Math.min(state.settled, node.host.archivedOf(id))
-    if (!this.#isWriter || this.isBusy || !isKept) return
-    const entry = { ...state, number: state.number + 1, shift: state.shift + 1, isLast: true }
-    this.#flight = this.#flightOf({ ...entry, writer: node.config.run, deltas: [], closes: [] }, [])
   }
 
   /** The writer has changed, or the log is lost. */
@@ -118,7 +109,6 @@ export class Writer {
       this.#land(undefined)
     }
     if (isOwn && entry.shift === before.shift) return
-    if (entry.isLast) return this.onRoleChanged()
     this.#pledges.dropAll()
     this.#proposals.prepareAll()
   }
@@ -128,7 +118,7 @@ export class Writer {
     this.#proposals.advance()
     if (this.#flight?.writes.length && node.isDue(this.#flight.untilMs)) this.#giveUp(this.#flight)
     if (this.#isSending) return
-    const mayWrite = this.#isWriter || (this.#closes.size > 0 && !state.isLast)
+    const mayWrite = this.#isWriter || this.#closes.size > 0
     if (this.#flight === undefined && mayWrite && state.number >= knownEnd) this.#flight = this.#nextFlight()
     const flight = this.#flight
     if (flight === undefined || !node.isDue(flight.sendAtMs)) return
@@ -156,17 +146,11 @@ export class Writer {
       passed,
       trimmed,
       lastDelta: writes.length > 0 ? number : state.lastDelta,
-      isLast: false,
       writer: node.config.run,
       deltas: writes.map(({ delta }) => delta),
       closes: [...this.#closes],
     }
     this.#closes.clear()
-    return this.#flightOf(entry, writes)
-  }
-
-  #flightOf(entry: Entry, writes: readonly Sent[]): Flight {
-    const { node } = this.#log
     const untilMs = node.nowMs + node.config.timeoutMs
     node.isDue(untilMs)
     return { entry, writes, untilMs, sendAtMs: 0, status: 'unsent' }
