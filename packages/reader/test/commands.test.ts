@@ -1,7 +1,9 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { patchPage } from '@dbcluster/base'
+import { setTimeout as pause } from 'node:timers/promises'
+import { crc32 } from 'node:zlib'
+import { patchPage, withCommonHeader } from '@dbcluster/base'
 import { afterAll, afterEach, beforeEach, expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
 import { type CommandResult, FileReader } from '../src/index.js'
@@ -38,16 +40,23 @@ afterEach(async () => {
 afterAll(() => reader.close())
 
 /** As a node does, it ends with a new version of the data. */
-const run = (sqls: readonly string[], limits: Partial<CommandJob['limits']> = {}): Promise<CommandResult> => {
+const run = (
+  sqls: readonly string[],
+  limits: Partial<CommandJob['limits']> = {},
+  signal?: AbortSignal,
+): Promise<CommandResult> => {
   version += 1
   const statements = [...sqls, `PRAGMA application_id=${version}`].map((sql) => ({ sql }))
-  return reader.views.execute({
-    file: { path, run: '1' },
-    foreignKeys: true,
-    spillDirectory: directory,
-    command: { statements, transaction: false, returnsRows: true },
-    limits: { ...LIMITS, ...limits },
-  })
+  return reader.views.execute(
+    {
+      file: { path, run: '1' },
+      foreignKeys: true,
+      spillDirectory: directory,
+      command: { statements, transaction: false, returnsRows: true },
+      limits: { ...LIMITS, ...limits },
+    },
+    signal,
+  )
 }
 const commit = ({ changes }: CommandResult): void => {
   const bytes = Buffer.alloc(changes.pages * PAGE_BYTES)
@@ -127,6 +136,18 @@ test('a malformed page is not the failure of a statement', async () => {
   await expect(run(['INSERT INTO t VALUES (3)'])).rejects.toMatchObject({ reason: 'damaged' })
 })
 
+test('neither is a page that does not match its checksum, although SQLite could use it', async () => {
+  const bytes = readFileSync(path)
+  const file = { path, run: '1', checksum: crc32(withCommonHeader(Buffer.from(bytes))) }
+  const command = { statements: [{ sql: 'SELECT sum(x) FROM t' }], transaction: false, returnsRows: true }
+  const read = () =>
+    reader.views.execute({ file, foreignKeys: true, spillDirectory: directory, command, limits: LIMITS })
+  expect((await read()).results).toMatchObject([{ rows: [[3]] }])
+  writeFileSync(path, bytes.fill(1, 2.5 * PAGE_BYTES, 2.5 * PAGE_BYTES + 1))
+  // The open connection finds it, and then a new one.
+  for (const _ of [1, 2]) await expect(read()).rejects.toMatchObject({ reason: 'damaged' })
+})
+
 test('neither is a disk without room for private pages', async () => {
   const job = { file: { path, run: '1' }, foreignKeys: true, spillDirectory: join(path, 'none') }
   const statements = [{ sql: 'INSERT INTO t VALUES (zeroblob(2000000))' }]
@@ -135,7 +156,25 @@ test('neither is a disk without room for private pages', async () => {
   await expect(running).rejects.toMatchObject({ reason: 'disk' })
 })
 
-test('neither is a killed process, and the next command gets a new one', async () => {
+test('the time in which its process gets no processor does not count', async () => {
+  await run([])
+  const [pid = 0] = signalViews(program, 'SIGCONT')
+  const running = run([ENDLESS.replace('FROM c)', 'FROM c LIMIT 200000)')], { timeMs: 700 })
+  await pause(10)
+  process.kill(pid, 'SIGSTOP')
+  await pause(800)
+  process.kill(pid, 'SIGCONT')
+  expect((await running).results[0]).toMatchObject({ rows: [[200_000]] })
+})
+
+test('a caller that leaves does not wait for its command', async () => {
+  const caller = new AbortController()
+  const running = run([ENDLESS], { timeMs: 200 }, caller.signal)
+  setImmediate(() => caller.abort('left'))
+  await expect(running).rejects.toBe('left')
+})
+
+test('a killed process is not the failure of a statement, and the next command gets a new one', async () => {
   await run([])
   const running = run([ENDLESS])
   await new Promise(setImmediate)

@@ -25,7 +25,13 @@ const GAP_MAX_BYTES = 8
 export const diffPage = (page: number, before: Uint8Array, after: Uint8Array): PageChange | undefined => {
   const [old, now] = [commonPage(page, before), commonPage(page, after)]
   const ranges: [number, Uint8Array][] = []
+  const [oldWords, words] = [old, now].map((one) => new DataView(one.buffer, one.byteOffset, one.length)) as [
+    DataView,
+    DataView,
+  ]
   for (let first = 0; first < now.length; first += 1) {
+    // Most of a page is equal, and this passes it four times as fast.
+    while (first + 4 < now.length && oldWords.getInt32(first, true) === words.getInt32(first, true)) first += 4
     if (old[first] === now[first]) continue
     let last = first
     for (let at = first + 1; at < now.length && at <= last + GAP_MAX_BYTES + 1; at += 1)

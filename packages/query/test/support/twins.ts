@@ -39,6 +39,8 @@ const SEED = '5eed'.repeat(8)
 const DROPPED_EVERY = 3
 /** The node's own query. After a statement that sets neither, rqlited's answer depends on earlier entries. */
 const COUNTS = /^SELECT (?:CASE )?changes\(\).*, last_insert_rowid\(\)$/
+/** A read in a batch keeps its own random values and times. */
+const VOLATILE = /^WITH _dbc.*(?:random(?:blob)?\(|'now'|current_(?:date|time)|(?:date|time|julianday|unixepoch)\(\))/is
 
 type Answer = readonly RqliteResult[] | DbClusterError
 
@@ -69,6 +71,8 @@ export class Twins {
   readonly #commands: (Uint8Array | undefined)[] = []
   #last: Promise<unknown> = Promise.resolve()
   #run = 0
+  /** For the command that runs. */
+  #visible: (answer: Answer) => readonly string[] = () => []
 
   static async start(init: TwinsInit = {}): Promise<Twins> {
     const bench = await createHostBench(binary, {}, {}, 'local', true)
@@ -153,15 +157,15 @@ export class Twins {
 
   async #commit(run: Parameters<WrittenSleeper['commit']>[0]): Promise<Executed> {
     const path = this.#path('sleeper')
+    const before = readFileSync(path)
     const database = { file: { path, run: String(this.#run) }, foreignKeys: true }
     const dropped = this.#commands.length % DROPPED_EVERY === 0 ? await run(database) : undefined
     const executed = await run(database)
-    const before = readFileSync(path)
     const after = patched(before, executed.changes)
     // The first run has had the connection of the command before, and the second one a new connection.
+    const linesOf = (one: Executed): string => this.#visible('error' in one ? one.error : one.results).join()
     const isSame = (other: Executed): boolean =>
-      show({ ...other, changes: 0 }) === show({ ...executed, changes: 0 }) &&
-      this.#compare(patched(before, other.changes), after) !== 'other rows'
+      linesOf(other) === linesOf(executed) && this.#compare(patched(before, other.changes), after) !== 'other rows'
     if (dropped !== undefined && !isSame(dropped))
       this.differences.push(`a second run differs: ${show(decodeCommand(executed.command))}`)
     writeFileSync(path, after)
@@ -171,13 +175,14 @@ export class Twins {
 
   async #runBoth(statements: readonly RqliteStatement[], call: WriteCall): Promise<readonly RqliteResult[]> {
     this.#commands.push(undefined)
+    this.#visible = (answer) => visible(answer, statements, call)
     const own: Answer = await this.#target.execute(statements, call).catch((error) => error)
     const real: Answer = await this.#client.execute(statements, call).catch((error) => error)
     const [sleeper, awake] = [readFileSync(this.#path('sleeper')), presentBytes(this.#host.host.file(NAME))]
     const differ = (what: string): number => this.differences.push(`${what}\nin ${show(statements)}`)
     let verdict = 'code' in own ? (own.details?.declined as string | undefined) : undefined
     if (verdict === undefined) {
-      const [got, expected] = [own, real].map((answer) => visible(answer, statements, call))
+      const [got, expected] = [own, real].map(this.#visible)
       const at = expected?.findIndex((line, index) => line !== got?.[index]) ?? -1
       if (at >= 0 || got?.length !== expected?.length)
         differ(`another answer: ${got?.at(at)}\nrqlited: ${expected?.at(at)}`)
@@ -227,7 +232,7 @@ export class Twins {
 const visible = (answer: Answer, statements: readonly RqliteStatement[], { writes }: WriteCall): readonly string[] => {
   if ('code' in answer) return [show(answer)]
   const results = answer.map(({ columns, types, rows, error }, at) =>
-    COUNTS.test(statements[at]?.sql ?? '')
+    [COUNTS, VOLATILE].some((pattern) => pattern.test(statements[at]?.sql ?? ''))
       ? { columns, error }
       : { columns, types, rows: rows.map((row) => row.map(exact(types))), error },
   )

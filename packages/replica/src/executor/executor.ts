@@ -1,5 +1,5 @@
 import type { FileChanges } from '@dbcluster/base'
-import type { DbClusterError } from '@dbcluster/protocol'
+import { DbClusterError } from '@dbcluster/protocol'
 import { type CommandResult, type DatabaseFile, type FileReader, ViewFailure } from '@dbcluster/reader'
 import { isReplicaFault, mentionsSeal, type RqliteResult, type RqliteStatement, WriteRequest } from '@dbcluster/rqlite'
 import { type Dialect, hasPhrase, splitStatements } from '@dbcluster/sql'
@@ -16,7 +16,7 @@ const COMMAND_MAX_BYTES = 2 * LIMITS.changedBytes
 /**
  * Why only rqlited can run a command.
  * - `size`: it changes over 4 MiB of pages, or it or its rows are about as large.
- * - `time`: it takes over 1 s.
+ * - `time`: it takes over 1 s of processor time.
  * - `largeDatabase`: the database has over 256 MiB.
  * - `vacuum`: it has a VACUUM.
  * - `estimate`: the executor lacks something that it needs, such as FTS4, Geopoly or UTF-16.
@@ -37,7 +37,7 @@ export type DeclineReason =
 /** A command that has not run. */
 export interface Declined {
   readonly declined: DeclineReason
-  /** For the log. It may name tables, but has no values. */
+  /** What has failed. It may quote a tenant's SQL. */
   readonly detail?: string
 }
 
@@ -90,7 +90,7 @@ export class Executor {
   /**
    * Takes the arguments of `WriteTarget.execute`, and adds no proof. `error` is what that method throws: a deferred foreign key has
    * failed the commit.
-   * @throws the reason of the signal; nothing has happened then
+   * @throws DbClusterError `CANCELLED` with the outcome `notSent`, when the signal is aborted
    */
   async run(
     { file, foreignKeys }: SleepingDatabase,
@@ -113,7 +113,8 @@ export class Executor {
       return outcomeOf(request, command, await views.execute(job, call.signal))
     } catch (error) {
       if (error instanceof ViewFailure) return { declined: REASONS[error.reason], detail: error.message }
-      throw error
+      if (call.signal?.aborted !== true) throw error
+      throw new DbClusterError('CANCELLED', 'execute: cancelled by the caller', { details: { outcome: 'notSent' } })
     }
   }
 }

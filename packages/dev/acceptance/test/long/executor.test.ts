@@ -12,7 +12,8 @@ import { SCHEMA, TABLES, scenarioOf as valuesOf } from '../support/values/scenar
 const STATEMENTS = Number(process.env.DBCLUSTER_TEST_STATEMENTS ?? (PLAYS_ALL ? 1_200 * REPEAT : 400))
 const FIRST_SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
 const DIFFERENCES_SHOWN = 5
-const LIMIT_MS = 300_000 + STATEMENTS * 100
+const FREE_PAGES_MAX = 100
+const LIMIT_MS = 900_000 + STATEMENTS * 300
 
 /** The files that the scenarios begin with. Seeds take them in turn. */
 const FILES = [
@@ -99,7 +100,8 @@ const compare = async (init: TwinsInit, play: (twins: Twins) => Promise<number>)
     process.stdout.write(
       `${generated} statements, ${verdicts.length} commands: ${counts}; replay: ${replay}; ${differences.length} differences\n`,
     )
-    expect(differences.slice(0, DIFFERENCES_SHOWN)).toEqual([])
+    for (const difference of differences.slice(0, DIFFERENCES_SHOWN)) process.stdout.write(`${difference}\n`)
+    expect(differences.length).toBe(0)
     // An executor that declines much would pass without this. Unused bytes and the place of a cell can depend on the past of a connection.
     expect(count('same bytes') / verdicts.length).toBeGreaterThan(HAS_SAME_SQLITE ? 0.9 : 0.15)
   } finally {
@@ -119,6 +121,9 @@ test.each(FILES.map((file, at) => [file.first, file, at] as const))(
           await empty(twins)
           for (const group of groupsOf(statements, seed)) await way(twins, group)
         }
+        // The twins read whole files after each command, and a few scenarios leave megabytes.
+        const { rows } = (await execute(twins, { sql: 'PRAGMA freelist_count' })) as { rows: number[][] }
+        if (Number(rows[0]?.[0]) > FREE_PAGES_MAX) await execute(twins, { sql: 'VACUUM' })
       }
       return generated
     }),

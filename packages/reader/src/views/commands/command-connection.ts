@@ -21,12 +21,12 @@ const SETTINGS = `PRAGMA locking_mode=EXCLUSIVE; PRAGMA synchronous=OFF; PRAGMA 
 /** Moves the log into the file, and empties the cache. So the next command reads each page from the state that it is given. */
 const FINISH = 'PRAGMA main.wal_checkpoint(TRUNCATE); PRAGMA shrink_memory'
 const TEMPORARY_TABLES = { sql: "SELECT name FROM temp.sqlite_schema WHERE type = 'table'" }
-/** Only a statement can set `changes()` to 0. */
-const NO_CHANGES = {
-  sql: 'CREATE TEMP TABLE IF NOT EXISTS _dbcluster_nothing(a);DELETE FROM temp._dbcluster_nothing',
-}
+/** Only a statement can set `changes()` to 0, and it needs a table. */
+const NOTHING = '_dbcluster_nothing'
+const CREATE_NOTHING = { sql: `CREATE TEMP TABLE IF NOT EXISTS ${NOTHING}(a)` }
+const NO_CHANGES = { sql: `DELETE FROM temp.${NOTHING} WHERE 0` }
 /** Triggers read the time from this setting. */
-const NO_CLOCK = { sql: 'PRAGMA journal_size_limit=-1;PRAGMA temp.journal_size_limit=-1' }
+const NO_CLOCK = 'PRAGMA journal_size_limit=-1; PRAGMA temp.journal_size_limit=-1'
 /** The log, a sort or a temporary table may take this many times the bytes that a command may change. */
 const PRIVATE_TIMES = 8
 const PRIVATE_BLOCK_BYTES = 4_096
@@ -41,7 +41,8 @@ export class CommandConnection implements ViewWork {
   /** The header that the last command has left. What SQLite remembers, such as the schema, is true only for that content. */
   #header: string | undefined
   #failure: unknown
-  #untilMs = 0
+  /** The processor time at which the command must end, and the earliest moment at which it can have taken that. */
+  #until = { processorMs: 0, checkAtMs: 0 }
 
   /** @throws ViewFailure `moved`, `damaged` */
   constructor(engine: ViewEngine, { file, foreignKeys, spillDirectory, limits }: CommandJob, sumsOf: SumsOf) {
@@ -76,7 +77,7 @@ export class CommandConnection implements ViewWork {
     if (bytes > job.limits.databaseBytes) throw new ViewFailure('large', `the database has ${bytes} bytes`)
     this.#engine.work = this
     this.#engine.sqlite.lacks.isOutOfMemory = false
-    this.#untilMs = performance.now() + job.limits.timeMs
+    this.#until = { processorMs: processorMs() + job.limits.timeMs, checkAtMs: performance.now() + job.limits.timeMs }
     this.#file.reset(job.limits.changedBytes)
     try {
       return this.#run(job)
@@ -116,7 +117,11 @@ export class CommandConnection implements ViewWork {
   }
 
   isLate(): boolean {
-    if (performance.now() > this.#untilMs) this.onFailure(new ViewFailure('timeout', 'its time is over'))
+    if (performance.now() < this.#until.checkAtMs) return this.hasFailed
+    // A busy machine must not wake databases, which would make it busier.
+    const leftMs = this.#until.processorMs - processorMs()
+    this.#until.checkAtMs = performance.now() + leftMs
+    if (leftMs <= 0) this.onFailure(new ViewFailure('timeout', 'its time is over'))
     return this.hasFailed
   }
 
@@ -154,14 +159,22 @@ export class CommandConnection implements ViewWork {
   /** Removes all that the last command has left in the connection, except for empty temporary tables. */
   #forget(database: Pointer, texts: CommandTexts): void {
     const unlimited = { rows: Number.POSITIVE_INFINITY, bytes: Number.POSITIVE_INFINITY }
-    for (const [name] of texts.query(TEMPORARY_TABLES, unlimited).rows)
-      texts.execute({ sql: `DELETE FROM temp.${quoteIdentifier(String(name))}` })
+    const names = texts.query(TEMPORARY_TABLES, unlimited).rows.map(([name]) => String(name))
+    // With a condition, SQLite does not write the page of an empty table.
+    for (const name of names)
+      if (name !== NOTHING) texts.execute({ sql: `DELETE FROM temp.${quoteIdentifier(name)} WHERE 1` })
+    if (!names.includes(NOTHING)) texts.execute(CREATE_NOTHING)
     texts.execute(NO_CHANGES)
-    texts.execute(NO_CLOCK)
+    this.#execute(database, NO_CLOCK)
     this.#engine.sqlite.c.sqlite3_set_last_insert_rowid(database, 0n)
   }
 
   #execute(database: Pointer, sql: string): void {
     if (execute(this.#engine.sqlite, database, sql) !== 0) throw lastError(this.#engine.sqlite, database)
   }
+}
+
+const processorMs = (): number => {
+  const { user, system } = process.cpuUsage()
+  return (user + system) / 1_000
 }

@@ -14,7 +14,7 @@ const KEPT_MAX_CHARS = 4_096
 const REUSABLE =
   /^(?:(?:SELECT|INSERT|UPDATE|DELETE|REPLACE|WITH|VALUES|BEGIN|COMMIT|ROLLBACK)\b|CREATE (?:TEMP )?(?:TABLE|INDEX) IF NOT EXISTS _dbcluster_)/i
 /** The same is true of these. But a PRAGMA may act while it is compiled, so none is kept. */
-const HARMLESS = /^PRAGMA (?:(?:temp\.)?journal_size_limit=|application_id=|incremental_vacuum\(|shrink_memory)/
+const HARMLESS = /^PRAGMA (?:(?:temp\.)?journal_size_limit=|application_id=|incremental_vacuum\()/
 /** The answers of these depend on the build. */
 const OF_BUILD = /\bpragma[\W_]+(?:main\W+)?(?:encoding|compile_options|(?:collation|function|module|pragma)_list)/i
 /** The primary result codes that only a statement and the rows can cause (https://sqlite.org/rescode.html). */

@@ -21,8 +21,18 @@ export class Commands {
     this.#onDamage = onDamage
   }
 
-  /** Nothing is tried twice. @throws ViewFailure; the reason of the signal, if it is aborted before a process is free */
-  async run(job: CommandJob, signal?: AbortSignal): Promise<CommandResult> {
+  /** Nothing is tried twice. @throws ViewFailure; the reason of the signal. A command that has begun still runs, without effect */
+  run(job: CommandJob, signal?: AbortSignal): Promise<CommandResult> {
+    return new Promise((resolve, reject) => {
+      const onAbort = (): void => reject(signal?.reason)
+      signal?.addEventListener('abort', onAbort)
+      void this.#run(job, signal)
+        .then(resolve, reject)
+        .finally(() => signal?.removeEventListener('abort', onAbort))
+    })
+  }
+
+  async #run(job: CommandJob, signal: AbortSignal | undefined): Promise<CommandResult> {
     this.#current.add(job)
     try {
       return await this.#send(job, signal)

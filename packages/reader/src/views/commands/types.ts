@@ -24,7 +24,7 @@ export interface CommandJob extends Omit<ViewSource, 'path'> {
   readonly file: DatabaseFile
   readonly command: Command
   readonly limits: {
-    /** From the moment at which a process has the job. */
+    /** Processor time. */
     readonly timeMs: number
     /** Of the database before the command. */
     readonly databaseBytes: number
