@@ -31,6 +31,7 @@ export const openBackups = async ({ node, backup }: NodeConfig, parts: Parts): P
       ...shared,
       copyWhole: (name, how) => query().copyWhole(name, how),
       confirm: (name) => query().confirmPosition(name),
+      confirmAsleep: (name) => query().confirmAsleep(name),
       dataVersionOf: (name) => query().dataVersionHere(name),
       logEndsOf: shareLogEnds(parts),
       isUp: (peerId) => network.health(peerId).state === 'healthy',

@@ -42,11 +42,6 @@ interface Coordinator extends Omit<NetworkRecords, 'ask'> {
   /** Puts the id of the store into this node's record. */
   announceStore(id: string): void
   onChanged(listener: (change: MetadataChange) => void): unknown
-  /** Asks the replicas of a database whether it sleeps. */
-  ask(question: {
-    readonly kind: 'proveAsleep'
-    readonly name: string
-  }): Promise<{ readonly proof?: { readonly lastIndex: number } | undefined }>
   /** Revokes or narrows a key that has returned with a disk. */
   ask(request: { readonly kind: 'putKey'; readonly id: string; readonly without?: string }): Promise<unknown>
 }
@@ -72,6 +67,7 @@ export interface NodeBackupsComponents
   extends StoreComponents,
     Pick<BackupsComponents, 'checkRoom' | 'confirm' | 'dataVersionOf' | 'logEndsOf' | 'clock'> {
   readonly coordinator: Coordinator
+  readonly confirmAsleep: HistorySource['confirmAsleep']
   /**
    * Copies a database. Resolves to undefined if the replica on this node may lack something. With `asImage`, the copy of an awake
    * database is exactly the state at its position, and the result says `isImage`. That of a sleeping one always is.
@@ -185,7 +181,7 @@ const subjectOfRemoved = ({ name, ...replica }: RemovedReplica, record: Database
 })
 
 const historySourceOf = (
-  { coordinator, history, peerId, clock }: NodeBackupsComponents,
+  { coordinator, history, peerId, clock, confirmAsleep }: NodeBackupsComponents,
   ended: HistorySource['ended'],
 ): HistorySource => {
   const follower = new MetadataFollower(peerId, () => coordinator.databases(''), clock.nowMs)
@@ -199,8 +195,7 @@ const historySourceOf = (
       return (record ? effectiveReplicas(record) : []).map((one) => one.peerId).filter((one) => one !== peerId)
     },
     labelOf: (id) => nodeLabel(id, coordinator.nodes().find((node) => node.peerId === id)?.info.value.name),
-    confirmAsleep: async (name) =>
-      (await coordinator.ask({ kind: 'proveAsleep', name }).catch(() => undefined))?.proof?.lastIndex,
+    confirmAsleep,
   }
 }
 

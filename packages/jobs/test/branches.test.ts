@@ -54,11 +54,11 @@ const begin = (init: WorldInit = {}): void => {
   const { ask } = coordinator
   Object.assign(coordinator, {
     ask: async (request: CallerRequest) => {
-      if (request.kind === 'proveAsleep') return { proof: STOPPED }
       if (request.kind !== 'seed') return ask(request)
       seeds.push({ ...request, content: readFileSync(join(seedsDirectory, `${request.seed}.sqlite`)) })
       return replication.then(() => ask(request))
     },
+    certainStop: () => STOPPED,
     ownReplica: () => ({ awakeBecause: undefined, leaderless: false, stopped: STOPPED }),
   })
   Object.assign(replicas, { file: () => sleeper.replica.file })
@@ -116,7 +116,6 @@ describe('a branch', () => {
   test('wakes a sleeping source if no majority confirms that it sleeps', async () => {
     begin()
     const { coordinator, gates } = world.components
-    const { ask } = coordinator
     let hasWoken = false
     // After the wake, the database falls asleep again, and every replica has its stop record.
     const pass = async (): Promise<never> => {
@@ -124,10 +123,7 @@ describe('a branch', () => {
       throw new DbClusterError('DATABASE_WAKING', 'this test has no rqlited')
     }
     Object.assign(gates, { pass })
-    Object.assign(coordinator, {
-      ask: (request: CallerRequest) =>
-        request.kind === 'proveAsleep' && !hasWoken ? Promise.resolve({}) : ask(request),
-    })
+    Object.assign(coordinator, { certainStop: () => (hasWoken ? STOPPED : undefined) })
     expect(await branch()).toMatchObject({ phase: 'done' })
   })
 

@@ -53,7 +53,6 @@ const begin = async (init: WorldInit = {}): Promise<void> => {
   const events = new EventEmitter()
   const intercepted = async (request: CallerRequest): Promise<unknown> => {
     kinds.push(request.kind)
-    if (request.kind === 'proveAsleep') return { proof: STOPPED }
     if (request.kind === 'cancelSeed') events.emit('error', new DbClusterError('CANCELLED', 'it was withdrawn'))
     if (request.kind === 'sealSeed') {
       if (request.sealed === 0) return once(events, 'gathered').then(() => ({ due: { record: SHOP, generation: 2 } }))
@@ -73,7 +72,7 @@ const begin = async (init: WorldInit = {}): Promise<void> => {
     }
   }
   const ownReplica = (name: string) => ({ leaderless: false, ...(name === 'app_pr' && { stopped: STOPPED }) })
-  Object.assign(coordinator, { ask: intercepted, ownReplica })
+  Object.assign(coordinator, { ask: intercepted, certainStop: () => STOPPED, ownReplica })
   const file = (name: string): string => (name === 'app_pr' ? branch : shop).replica.file
   Object.assign(replicas, { file })
   gates.close('app_pr')

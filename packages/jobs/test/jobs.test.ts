@@ -103,11 +103,11 @@ const startNode = (kind: JobKind, init: WorldInit = {}) => {
   const { ask } = coordinator
   Object.assign(coordinator, {
     ask: async (request: CallerRequest) => {
-      if (request.kind === 'proveAsleep') return { proof: STOPPED }
       if (request.kind === 'confirmSync') return { record: world.records.get(request.name) }
       if (request.kind === 'cancelSeed') step.reject(new DbClusterError('CANCELLED', 'withdrawn'))
       return ask(request.kind === 'seed' ? await hold(request) : request)
     },
+    certainStop: () => STOPPED,
     ownReplica: () => ({ awakeBecause: undefined, leaderless: false, stopped: STOPPED }),
   })
   Object.assign(replicas, { file: () => file })

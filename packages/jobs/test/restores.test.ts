@@ -161,9 +161,8 @@ test('a database is replaced by its own past only with a time or a backup', asyn
   const { replicas, gates, coordinator } = world.components
   Object.assign(coordinator, { roster: { networkId: 'n', members: [{ peerId: HERE }] } })
   const stopped = { clusterId: 'c'.repeat(32), run: 3, lastIndex: 7, lastTerm: 2, voters: [] }
-  const { ask } = coordinator
   Object.assign(coordinator, {
-    ask: async (request: CallerRequest) => (request.kind === 'proveAsleep' ? { proof: stopped } : ask(request)),
+    certainStop: () => stopped,
     ownReplica: () => ({ leaderless: false, stopped }),
   })
   Object.assign(replicas, { file: () => file })

@@ -244,6 +244,7 @@ export {
   SleeperRequestSchema,
   type SleeperShare,
   type SleepQuestions,
+  UNSURE_OF_SLEEP,
 } from './peers/sleeper-requests.js'
 export { DataVersionRequestSchema } from './peers/watch-schema.js'
 export { type Ballot, compareBallots, compareText, ZERO_BALLOT } from './records/ballot.js'

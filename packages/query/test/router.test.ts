@@ -562,7 +562,7 @@ describe('at the limit of awake databases', () => {
     const voters = [{ id: raftIdOf(HERE), address: 'here:1' }]
     const stopped = { clusterId: 'c'.repeat(32), run: 1, lastIndex: 5, lastTerm: 1, voters }
     const ownReplica = () => ({ awakeBecause: undefined, leaderless: false, stopped })
-    Object.assign(coordinator, { ownReplica, ask: async () => ({ proof: stopped, mayCopy: true }) })
+    Object.assign(coordinator, { ownReplica, certainStop: () => stopped })
     Object.assign(replicas, { file: () => file })
     expect(await answer.finally(() => rmSync(dirname(file), { recursive: true }))).toMatchObject({
       result: { rows: [[1]] },

@@ -14,6 +14,7 @@ import { type LeaseHolder, LeaseHolders } from './leases/lease-holders.js'
 import { type HeldLease, LEASE_MS, type ReadLease } from './leases/read-lease.js'
 import { ReplicaLeases } from './leases/replica-leases.js'
 import { RunningReplica } from './leases/running-replica.js'
+import type { SleepProofs } from './leases/sleep-proofs.js'
 import { type SleepingLease, SleepingReplica } from './leases/sleeping-replica.js'
 import type { StandingLeases } from './leases/standing-leases.js'
 import { SchemaCache } from './lookups/schema-cache.js'
@@ -35,6 +36,7 @@ interface Shared {
   readonly leases: StandingLeases
   readonly commits: CommitSlots
   readonly files: SleeperFiles
+  readonly proofs: SleepProofs
 }
 
 /**
@@ -73,7 +75,7 @@ export class LocalDatabase {
   /** Whether a writer or a serving process may depend on this object. */
   #hasDependents = false
 
-  constructor(components: DatabaseComponents, name: string, { notebook, leases, commits, files }: Shared) {
+  constructor(components: DatabaseComponents, name: string, { notebook, leases, commits, files, proofs }: Shared) {
     this.name = name
     this.path = components.replicas.file(name)
     this.#components = components
@@ -81,7 +83,7 @@ export class LocalDatabase {
     this.time = components.time
     this.leases = new ReplicaLeases(components, name, leases)
     const { coordinator } = components
-    this.sleeping = new SleepingReplica({ coordinator, files, standing: this.leases.standing }, name)
+    this.sleeping = new SleepingReplica({ coordinator, files, proofs, standing: this.leases.standing }, name)
     this.fence = new Fence(coordinator, name)
     this.queue = new WriteQueue(this, commits)
     this.#processes = new LeaseHolders(this.path)

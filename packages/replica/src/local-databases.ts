@@ -6,6 +6,7 @@ import type { DatabaseComponents } from './components.js'
 import { Notebook } from './entries/notebook.js'
 import { SleeperFiles } from './integrity.js'
 import type { RunningReplica } from './leases/running-replica.js'
+import { SleepProofs } from './leases/sleep-proofs.js'
 import type { StandingLeases } from './leases/standing-leases.js'
 import { LocalDatabase } from './local-database.js'
 import { holdersOf, lineageKeyOf } from './placement.js'
@@ -29,6 +30,7 @@ export class LocalDatabases {
   /** For callers that copy the bytes of a leased file. */
   readonly files: Pick<DatabaseComponents['reader'], 'isDamaged' | 'verify'>
   readonly sleepers: SleeperFiles
+  readonly proofs: SleepProofs
   readonly #components: DatabaseComponents
   readonly #entries = new Map<string, Entry>()
   readonly #byPath = new Map<string, LocalDatabase>()
@@ -41,6 +43,7 @@ export class LocalDatabases {
     this.files = components.reader
     // Serving processes and live queries then come for a new lease, which mends the file.
     this.sleepers = new SleeperFiles(components, (path) => void this.#byPath.get(path)?.revoke())
+    this.proofs = new SleepProofs(components)
     // For each commit that it leads, a machine also works on commits of other leaders.
     this.#commits = new CommitSlots(Math.ceil(availableParallelism() / 2), components.isMachineBusy)
     this.leases = components.createLeases({
@@ -60,7 +63,8 @@ export class LocalDatabases {
     if (nowMs - this.#sweptAtMs > keptMs) this.#sweep(nowMs, keptMs)
     let entry = this.#entries.get(name)
     if (entry === undefined) {
-      const shared = { notebook: this.#notebook, leases: this.leases, commits: this.#commits, files: this.sleepers }
+      const { leases, proofs, sleepers: files } = this
+      const shared = { notebook: this.#notebook, commits: this.#commits, leases, files, proofs }
       const database = new LocalDatabase(this.#components, name, shared)
       entry = { database, usedAtMs: nowMs, record: this.#components.coordinator.database(name) }
       this.#entries.set(name, entry)

@@ -5,6 +5,7 @@ import { startReplica, type TestReplica } from '@dbcluster/query/test-rqlited'
 import { CREDENTIAL, createWorld, HERE, recordOf, testReader, type World } from '@dbcluster/query/test-world'
 import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals'
 import { IN_USE } from '../src/leases/read-lease.js'
+import { SleepProofs } from '../src/leases/sleep-proofs.js'
 
 const NAME = 'app_users'
 const UNSUMMED: StopRecord = { clusterId: 'c'.repeat(32), run: 3, lastIndex: 7, lastTerm: 2, voters: [] }
@@ -35,11 +36,11 @@ beforeEach(async () => {
   world = createWorld({ records: [recordOf(NAME, ['nodeA', HERE, 'nodeB'])] })
   const { coordinator, replicas, gates } = world.components
   Object.assign(coordinator, {
-    ask: async ({ kind }: { readonly kind: string }) =>
-      kind === 'verify' ? { mayCopy: verify() } : { proof: await proof() },
+    ask: async () => ({ mayCopy: verify() }),
     ownReplica: () => ({ awakeBecause: undefined, leaderless: false, ...(known && { stopped: known }) }),
   })
   Object.assign(replicas, { file: () => sleeper.replica.file })
+  jest.spyOn(SleepProofs.prototype, 'prove').mockImplementation(() => proof())
   gates.close(NAME)
 })
 

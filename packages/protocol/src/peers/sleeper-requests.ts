@@ -34,7 +34,10 @@ const ShareSchema = Type.Object(
 /** The sleeping databases of a page that one node reads. */
 export type SleeperShare = Static<typeof ShareSchema>
 
-/** Many `DATABASE_SLEEP_ASK` at once. The response has the Raft id of each replica that votes, and otherwise an empty text. */
+/** In place of a vote on a sleep: the node will know soon. A node of release 0.6.0 takes it for a refusal, and never sends it. */
+export const UNSURE_OF_SLEEP = '?'
+
+/** The questions of many proofs of sleep. The response has the Raft id of each replica that votes, {@link UNSURE_OF_SLEEP}, or an empty text. */
 const VotesSchema = Type.Object(
   { names: each(Text), clusterIds: each(Text), runs: each(Count), lastTerms: each(Count), lastIndexes: each(Count) },
   closed,

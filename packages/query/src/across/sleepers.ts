@@ -19,16 +19,15 @@ import {
   type DatabaseComponents,
   damageError,
   holdersOf,
+  type LocalDatabases,
   type ReadRequest,
   type Sleeper,
-  type SleeperFiles,
   StoppedFiles,
   withIntegerArguments,
 } from '@dbcluster/replica'
 import { plannerWithoutForeignKeys } from '@dbcluster/sql'
 import { inOrder } from './in-order.js'
 import { bytesOf, needsOwnTurn, type Outcome, timedOut } from './outcome.js'
-import { proveAsleep, voteOnSleep } from './sleep-votes.js'
 
 /** Enough reads to fill a batch for each of two reader processes. */
 const LANES = 32
@@ -44,11 +43,13 @@ export type Found = Outcome | boolean
 export class Sleepers {
   readonly #node: DatabaseComponents & { readonly logger: Logger }
   readonly #files: StoppedFiles
+  readonly #proofs: LocalDatabases['proofs']
   readonly #requests = createChecker(SleeperRequestSchema)
 
-  constructor(node: DatabaseComponents & { readonly logger: Logger }, files: SleeperFiles) {
+  constructor(node: DatabaseComponents & { readonly logger: Logger }, { sleepers, proofs }: LocalDatabases) {
     this.#node = node
-    this.#files = new StoppedFiles(node, files)
+    this.#files = new StoppedFiles(node, sleepers)
+    this.#proofs = proofs
   }
 
   /** This node, and the connected nodes that have not fallen silent. */
@@ -79,7 +80,7 @@ export class Sleepers {
   async handle(incoming: { from: string; payload: Uint8Array; signal: CancelSignal }): Promise<Uint8Array> {
     const request = this.#requests.check(decodeMessage(incoming.payload))
     if ('since' in request) return encodeMessage(await this.#readHere(request, incoming.signal))
-    if ('runs' in request) return encodeMessage(voteOnSleep(this.#node, incoming.from, request))
+    if ('runs' in request) return encodeMessage(this.#proofs.vote(incoming.from, request))
     return encodeMessage(request.names.map((name) => this.#node.coordinator.record(name)?.deleted === false))
   }
 
@@ -96,10 +97,8 @@ export class Sleepers {
     }
     if (open.length === 0) return found
 
-    const proven = await proveAsleep(open, {
-      self: this.#node.network.peerId,
-      ask: (peerId, questions) => this.#ask(peerId, questions, { timeoutMs: ANSWER_WITHIN_MS }),
-    })
+    const proofs = await Promise.all(open.map(({ record }) => this.#proofs.prove(record.name, 'position')))
+    const proven = new Set(open.filter(({ stopped }, at) => stopped === proofs[at]))
     const deadline = new Deadline(share.beginMs + share.timeoutMs, signal)
     const requestFor = requestsOf(this.#node, share)
     const yields = share.yields || this.mustYield()

@@ -36,7 +36,7 @@ export const createNode = (given: QueryComponents): QueryNode => {
     creations: new CreationQueue(),
     live: new LiveQueries(components, databases, (context, read) => handleData(node, context, read)),
     across: new AcrossPages(),
-    sleepers: new Sleepers(components, databases.sleepers),
+    sleepers: new Sleepers(components, databases),
     pageLogs: new PageLogs(components),
     stamps,
     stamper: new Stamper({ ...components, databases, stamps }),

@@ -6,9 +6,11 @@ import { isSameStop, type SleeperFiles, type StoppedFile } from '../integrity.js
 import { lineageKeyOf, nodesOfVoters } from '../placement.js'
 import type { DatabaseLease, Members } from './database-lease.js'
 import { IN_USE, LEASE_MS, type ReadLease } from './read-lease.js'
+import type { SleepProofs } from './sleep-proofs.js'
 
 interface Components extends Pick<DatabaseComponents, 'coordinator'> {
   readonly files: SleeperFiles
+  readonly proofs: SleepProofs
   readonly standing: DatabaseLease
 }
 
@@ -63,10 +65,9 @@ export class SleepingReplica {
   }
 
   async #prove(): Promise<StopRecord | undefined> {
-    const { coordinator } = this.#components
-    const answer = await coordinator.ask({ kind: 'proveAsleep', name: this.#name }).catch(() => undefined)
-    this.#proven = answer?.proof
-    return answer?.proof
+    const proven = await this.#components.proofs.prove(this.#name)
+    this.#proven = proven
+    return proven
   }
 
   async #stand(): Promise<StopRecord | undefined> {
