@@ -17,3 +17,15 @@ test('after reads of very many sleeping databases, a node keeps only the objects
   const kept = all.filter((database) => databases.get(database.name) === database)
   expect(kept.map(({ name }) => name)).toEqual(['app_db0', 'app_db2', 'app_db3'])
 })
+
+test.each([
+  [2_100, 2_100],
+  [10_100, 0],
+])('of %d idle sleepers with a standing lease, a node keeps %d', (count, expected) => {
+  jest.useFakeTimers()
+  const databases = new LocalDatabases(createWorld({ replicas: {}, records: [] }).node)
+  const all = Array.from({ length: count }, (_, at) => databases.get(`app_db${at}`))
+  for (const { sleeping } of all) sleeping.wasInUse = true
+  jest.advanceTimersByTime(12_000)
+  expect(all.filter((database) => databases.get(database.name) === database)).toHaveLength(expected)
+})

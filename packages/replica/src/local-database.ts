@@ -72,8 +72,8 @@ export class LocalDatabase {
   #running: RunningReplica | undefined
   #release = new AbortController()
   #revocations = 0
-  /** Whether a writer or a serving process may depend on this object. */
-  #hasDependents = false
+  /** Whether rqlited has run, so that a writer may depend on this object. */
+  #hasRun = false
 
   constructor(components: DatabaseComponents, name: string, { notebook, leases, commits, files, proofs }: Shared) {
     this.name = name
@@ -96,7 +96,7 @@ export class LocalDatabase {
     known?.checkTerm()
     if (known !== undefined && hosted !== undefined && known.hosted.incarnation === hosted.incarnation) return known
     this.#running = hosted && new RunningReplica(this.name, hosted)
-    this.#hasDependents ||= hosted !== undefined
+    this.#hasRun ||= hosted !== undefined
     // End the lease if rqlited has stopped or restarted. The file was verified as up to date only for the previous rqlited process.
     if (known !== undefined) this.leases.standing.end()
     return this.#running
@@ -125,7 +125,7 @@ export class LocalDatabase {
 
   /** Whether this object has only served reads of the sleeping file, and all of them have ended. */
   get wasOnlyRead(): boolean {
-    return !this.#hasDependents && !this.changes.isWatched && this.#components.gates.of(this.name).inFlight === 0
+    return !this.#hasRun && !this.changes.isWatched && this.#components.gates.of(this.name).inFlight === 0
   }
 
   /** Returns the running replica. @throws DbClusterError `NOT_REPLICA` if its rqlited does not run on this node */
@@ -205,7 +205,6 @@ export class LocalDatabase {
     const { role, file, term, epochs } = lease
     const lent = { role, file, term, untilMs: Math.min(lease.untilMs, monotonicMs() + LEASE_MS) }
     if (holder === undefined) return role === 'follower' ? undefined : lent
-    this.#hasDependents = true
     this.#processes.add(holder)
     return epochs === undefined ? lent : { epochs, ...lent }
   }

@@ -14,8 +14,11 @@ import { CommitSlots } from './writes/commit-slots.js'
 
 /** How long an unused {@link LocalDatabase} stays in memory if its replica is not running. This is longer than any request can last. */
 const UNUSED_MS = 10 * 60_000
-/** Beyond so many objects, a sleeping database that was only read stays for a shorter time. A read of all databases would fill the memory. */
-const CROWDED = { entries: 2_000, unusedMs: 10_000 }
+/**
+ * Beyond so many objects, a sleeping database that was only read stays for a shorter time. A read of all databases would fill the memory.
+ * One with a standing lease does so only beyond `leasedEntries`, because a new lease costs several messages.
+ */
+const CROWDED = { entries: 2_000, leasedEntries: 10_000, unusedMs: 10_000 }
 
 interface Entry {
   readonly database: LocalDatabase
@@ -127,10 +130,17 @@ export class LocalDatabases {
 
   #sweep(nowMs: number, keptMs: number): void {
     this.#sweptAtMs = nowMs
+    const isFull = this.#entries.size > CROWDED.leasedEntries
     for (const [name, { database, usedAtMs }] of this.#entries) {
+      const mayGoEarly = (): boolean => (isFull || !database.sleeping.wasInUse) && database.wasOnlyRead
       const unusedMs = nowMs - usedAtMs
-      if (unusedMs <= keptMs || database.isInUse || (unusedMs <= UNUSED_MS && !database.wasOnlyRead)) continue
+      if (unusedMs <= keptMs || database.isInUse || (unusedMs <= UNUSED_MS && !mayGoEarly())) continue
+      // Only the gate counts the reads of serving processes.
+      const { lastQueryAt } = this.#components.gates.of(name)
+      if (lastQueryAt !== undefined && Date.now() - lastQueryAt.getTime() <= CROWDED.unusedMs) continue
       void database.release()
+      // The object stays until the serving processes have returned their leases, because a recall must wait for them (L7).
+      if (database.revoke() !== undefined) continue
       this.#byPath.delete(database.path)
       this.#entries.delete(name)
     }

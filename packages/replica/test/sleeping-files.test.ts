@@ -93,8 +93,8 @@ describe('a database that sleeps', () => {
       return known
     }
     for (let reads = 0; reads < IN_USE.reads; reads += 1) await ask({ op: 'query', ...about })
-    const longWay = jest.spyOn(world.components.reader, 'read')
-    expect([await ask({ op: 'query', ...about }), proofs, longWay.mock.calls.length]).toEqual([ROWS, IN_USE.reads, 0])
+    const shortWay = jest.spyOn(world.components.reader, 'readNow')
+    expect([await ask({ op: 'query', ...about }), proofs, shortWay.mock.calls.length]).toEqual([ROWS, IN_USE.reads, 1])
     expect([await ask({ op: 'query', ...about, consistency: 'strong' }), proofs]).toEqual([ROWS, IN_USE.reads + 1])
     known = undefined
     expect(await ask({ op: 'query', ...about })).toBe('woken')

@@ -19,6 +19,8 @@ export interface SleepingLease extends ReadLease, StoppedFile {}
 
 /** Gives the leases on the file of one local replica while it sleeps. It never wakes the database. */
 export class SleepingReplica {
+  /** Whether its reads have been frequent enough for a standing lease. */
+  wasInUse = false
   readonly #components: Components
   readonly #name: string
   readonly #reads = new BurstDetector(IN_USE.reads, IN_USE.withinMs)
@@ -74,6 +76,7 @@ export class SleepingReplica {
     const nowMs = monotonicMs()
     this.#reads.record(nowMs)
     if (!this.#reads.isBurst(nowMs)) return this.#prove()
+    this.wasInUse = true
     const prove = async (): Promise<(Members & { readonly stopped: StopRecord }) | undefined> => {
       const stopped = await this.#prove()
       return stopped && { stopped, ...this.#membersOf(stopped) }

@@ -120,7 +120,8 @@ export class SimulatedNode {
     const basis = this.lease.basis(role)
     if (basis !== undefined && this.#revoking === undefined) this.#lent = basis.epochs
     if (basis !== undefined || !raft.voters.includes(peerId)) return
-    if (raft.leader === undefined) await this.lease.sleep(() => this.#ask(() => this.#proveAsleep()))
+    const likely = this.disk.file % 2 === 0 ? undefined : raft
+    if (raft.leader === undefined) await this.lease.sleep(() => this.#ask(() => this.#proveAsleep()), likely)
     else if (role === 'leader') await this.lease.lead(this.#leader)
     else this.lease.follow(raft.leader, raft, () => this.disk.file)
   }
