@@ -2,6 +2,7 @@ import { effectiveReplicas } from '@dbcluster/metadata'
 import { DbClusterError } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
 import { isA, type Letter, type LocalCluster } from './support/local-cluster.js'
+import { proveAsleep } from './support/prove-asleep.js'
 import { sleeper, startWith } from './support/sleepers.js'
 
 const NAME = 'app_one'
@@ -46,13 +47,11 @@ test('a drain copies many sleepers, a few at a time and without a process or a p
 
 test('a read that waits at the leaver during a copy is answered when the replica goes', () => {
   const cluster = copyUntil(isVote)
-  const leaver = cluster.node('NodeC')
-  leaver.dispatch({ type: 'asked', askId: 'read', request: { kind: 'proveAsleep', name: NAME } })
-  expect(leaver.answers.has('read')).toBe(false)
+  expect(proveAsleep(cluster, 'NodeC', NAME)).toBe('waits')
   for (const letter of cluster.held.splice(0)) cluster.deliver(letter)
   cluster.pass(100)
   expect([placed(cluster), savedAt(cluster, 'NodeC')]).toEqual(['ABD', undefined])
-  expect(leaver.answers.get('read')).toEqual({ ok: true, proof: undefined })
+  expect(proveAsleep(cluster, 'NodeC', NAME)).toBe('none')
 })
 
 test("a copy has its source's checksum from its first report on", () => {

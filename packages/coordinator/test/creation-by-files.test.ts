@@ -2,6 +2,7 @@ import { DbClusterError } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
 import type { CallerRequest } from '../src/core/caller-requests.js'
 import { isA, LocalCluster } from './support/local-cluster.js'
+import { proveAsleep } from './support/prove-asleep.js'
 
 const PEERS = ['NodeA', 'NodeB', 'NodeC']
 const CONFIG = { portPairs: 20 }
@@ -24,10 +25,10 @@ const start = () => {
 
 describe('a database that is created by files', () => {
   test('needs no port or process, and can be read', () => {
-    const { ask, all } = start()
+    const { cluster, ask, all } = start()
     expect(ask(ASLEEP)).toMatchObject({ ok: true, created: true })
     expect([...all('leasePorts'), ...all('findPorts'), ...all('startReplica'), ...all('hashContent')]).toEqual([])
-    expect(ask({ kind: 'proveAsleep', name: NAME })).toMatchObject({ proof: { run: 0, lastIndex: 1 } })
+    expect(proveAsleep(cluster, 'NodeA', NAME)).toMatchObject({ run: 0, lastIndex: 1 })
   })
 
   test('is awake at the answer, unless its caller wants it asleep', () => {

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals'
 import { voteOnSleep } from '../src/core/replica/sleep-proofs.js'
 import { isA, LocalCluster, type LocalNode } from './support/local-cluster.js'
+import { proveAsleep } from './support/prove-asleep.js'
 
 const NODES = ['NodeA', 'NodeB', 'NodeC']
 const NAME = 'app_users'
@@ -52,21 +53,13 @@ const sleep = (lastIndexes: Readonly<Record<string, number>> = {}): void => {
   for (const peerId of cluster.nodes.keys()) ended(peerId, lastIndexes[peerId])
 }
 
-let count = 0
-const ask = (peerId: string): string => {
-  count += 1
-  node(peerId).dispatch({ type: 'asked', askId: `proof-${count}`, request: { kind: 'proveAsleep', name: NAME } })
-  cluster.run()
-  return `proof-${count}`
+/** The run that is proved to be over. */
+const proof = (peerId: string): number | string => {
+  const outcome = proveAsleep(cluster, peerId, NAME)
+  return typeof outcome === 'object' ? outcome.run : outcome
 }
-/** The run that is proved to be over; `none` without a proof, undefined without an answer. */
-const answerTo = (peerId: string, askId: string): number | 'none' | undefined => {
-  const answer = node(peerId).answers.get(askId)
-  return answer?.ok && 'proof' in answer ? (answer.proof?.run ?? 'none') : undefined
-}
-const proof = (peerId: string): number | 'none' | undefined => answerTo(peerId, ask(peerId))
 
-test('in a proof of many replicas, a node votes only for a voter with its whole log, in a run that it has ended too', () => {
+test('a node votes only for a voter with its whole log, in a run that it has ended too', () => {
   const vote = (over: object, from = 'NodeA'): string | undefined => {
     const { lastTerm, lastIndex } = node('NodeB').raft
     const question = { name: NAME, clusterId: clusterId(), run: 1, lastTerm, lastIndex, ...over }
@@ -106,7 +99,7 @@ describe('the file of a replica that sleeps holds everything', () => {
   test('not while the database is awake, or wakes elsewhere', () => {
     expect(proof('NodeA')).toBe('none')
     sleep()
-    cluster.hold = (letter) => letter.to === 'NodeA' && !isA('DATABASE_SLEEP_TOLD')(letter)
+    cluster.hold = (letter) => letter.to === 'NodeA'
     node('NodeB').gate.closed = true
     node('NodeB').dispatch({ type: 'queryHeld', name: NAME })
     cluster.run()
@@ -129,9 +122,8 @@ describe('the file of a replica that sleeps holds everything', () => {
     cluster.hold = isA('METADATA_DIGEST')
     cluster.restart('NodeB', { hibernationTimeoutMs: TIMEOUT_MS })
     cluster.run()
-    const early = ask('NodeA')
     cluster.pass(2_500)
-    expect(answerTo('NodeA', early)).toBe('none')
+    expect(proof('NodeA')).toBe('waits')
     cluster.hold = () => false
     cluster.pass(10_000)
     expect(proof('NodeA')).toBe(1)
@@ -156,63 +148,26 @@ describe('the file of a replica that sleeps holds everything', () => {
   })
 })
 
-describe('a question', () => {
-  test('to a replica that still stops is answered once it has', () => {
-    stop()
-    ended('NodeA')
-    const asked = ask('NodeA')
-    cluster.pass(500)
-    expect(answerTo('NodeA', asked)).toBeUndefined()
-    ended('NodeB')
-    // The question is repeated after half the time that has passed.
-    cluster.pass(250)
-    expect(answerTo('NodeA', asked)).toBe(1)
-  })
+test.each(['NodeA', 'NodeB'])('a proof waits while a replica that it needs still stops: %s', (last) => {
+  stop()
+  ended(last === 'NodeA' ? 'NodeB' : 'NodeA')
+  expect(proof('NodeA')).toBe('waits')
+  ended(last)
+  expect(proof('NodeA')).toBe(1)
+})
 
-  test('at a replica that still stops is answered once it has', () => {
-    stop()
-    ended('NodeB')
-    const asked = ask('NodeA')
-    ended('NodeA')
-    expect(answerTo('NodeA', asked)).toBe(1)
-  })
-
-  test('proves nothing to a caller that came after it was sent', () => {
-    sleep()
-    cluster.hold = isA('DATABASE_SLEEP_TOLD', 'NodeA')
-    const first = ask('NodeA')
-    const second = ask('NodeA')
-    expect(
-      node('NodeA')
-        .all('send')
-        .filter(({ message }) => message.type === 'DATABASE_SLEEP_ASK'),
-    ).toHaveLength(2)
-    const answers = cluster.held.splice(0)
-    for (const letter of answers) cluster.deliver(letter)
-    cluster.run()
-    expect([answerTo('NodeA', first), answerTo('NodeA', second)]).toEqual([1, undefined])
-    for (const letter of answers) cluster.deliver(letter)
-    cluster.run()
-    expect(answerTo('NodeA', second)).toBeUndefined()
-    cluster.hold = () => false
-    for (const letter of cluster.held.splice(0)) cluster.deliver(letter)
-    cluster.run()
-    expect(answerTo('NodeA', second)).toBe(1)
-  })
-
-  test('that gets lost is asked again, and in the end answered without a proof', () => {
-    sleep()
-    cluster.hold = isA('DATABASE_SLEEP_ASK')
-    const first = ask('NodeA')
-    cluster.held.length = 0
-    cluster.hold = () => false
-    cluster.pass(300)
-    expect(answerTo('NodeA', first)).toBe(1)
-    cluster.hold = isA('DATABASE_SLEEP_ASK')
-    const second = ask('NodeA')
-    cluster.pass(2_400)
-    expect(answerTo('NodeA', second)).toBeUndefined()
-    cluster.pass(200)
-    expect(answerTo('NodeA', second)).toBe('none')
-  })
+test('a node of release 0.6.0 gets the same votes, and no answer while the replica stops', () => {
+  const { lastTerm, lastIndex } = node('NodeB').raft
+  const votes = (over: object = {}): readonly boolean[] => {
+    const key = { name: NAME, clusterId: clusterId(), run: 2, question: 1 }
+    const message = { type: 'DATABASE_SLEEP_ASK', ...key, lastTerm, lastIndex, ...over } as const
+    return node('NodeB')
+      .dispatch({ type: 'messageReceived', from: 'NodeA', message })
+      .flatMap((one) => (one.type === 'send' && one.message.type === 'DATABASE_SLEEP_TOLD' ? [one.message.vote] : []))
+  }
+  expect(votes()).toEqual([false])
+  stop()
+  expect(votes()).toEqual([])
+  ended('NodeB')
+  expect([votes(), votes({ lastIndex: lastIndex - 1 })]).toEqual([[true], [false]])
 })

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import type { CoordinatorInit } from '../src/core/config.js'
 import { isA, LocalCluster, type LocalNode } from './support/local-cluster.js'
+import { proveAsleep } from './support/prove-asleep.js'
 
 const NODES = ['NodeA', 'NodeB', 'NodeC']
 const CONFIG = { wakesAtOnce: 2, hibernationTimeoutMs: 0 }
@@ -30,12 +31,8 @@ const asleep = (names: readonly string[] = MANY, config: Partial<CoordinatorInit
 
 const started = (node: LocalNode): string[] => node.all('startReplica').map(({ name }) => name)
 
-const readsFile = (cluster: LocalCluster, node: LocalNode, name: string): boolean => {
-  node.dispatch({ type: 'asked', askId: 'read', request: { kind: 'proveAsleep', name } })
-  cluster.run()
-  const answer = node.answers.get('read')
-  return answer !== undefined && 'proof' in answer && answer.proof !== undefined
-}
+const readsFile = (cluster: LocalCluster, node: LocalNode, name: string): boolean =>
+  typeof proveAsleep(cluster, node.peerId, name) === 'object'
 
 describe('of many databases that want to wake', () => {
   test('all nodes start the same two, and the next when one serves', () => {

@@ -6,7 +6,6 @@ import type {
   KeyRecord,
   SettingValue,
   SettingValues,
-  StopRecord,
   SyncMark,
 } from '@dbcluster/protocol'
 import type { Verification } from './replica/integrity.js'
@@ -134,11 +133,6 @@ export interface CallerRequests {
    * Errors: `CONFLICT` while queries are in progress, `DATABASE_NOT_FOUND`, `OUTCOME_UNKNOWN`.
    */
   hibernate(about: Named): object
-  /**
-   * Proves that the database sleeps, and that the local file has every write that was acknowledged before this request. The proof
-   * is the stop record of the local replica. It is undefined if the database is awake, or if too few nodes answer within 2.5 s.
-   */
-  proveAsleep(about: Named): { readonly proof: StopRecord | undefined }
   /**
    * Verifies the files of this node's replica, asleep or awake, and begins any repair. It wakes nothing. A sleeping replica whose bytes
    * differ from those of the others is compared with them first.

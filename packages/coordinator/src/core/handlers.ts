@@ -29,7 +29,7 @@ import { onCancel, onConfirm, onNeeded } from './replica/offering.js'
 import { onFound } from './replica/orphans.js'
 import { onPortsFound, onSnapshotChecked } from './replica/ports.js'
 import type { ReconcileContext } from './replica/reconcile-context.js'
-import { onProofAsked, onSleepAnswered, onSleepAsked } from './replica/sleep-proofs.js'
+import { onSleepAsked } from './replica/sleep-proofs.js'
 import { hibernating } from './replica/sleep-requests.js'
 import { onEnd, onQueriesHeld, onSlept } from './replica/sleeping.js'
 import { onVerified, onVerifyAsked } from './replica/verifying.js'
@@ -83,7 +83,8 @@ const MESSAGES: { readonly [T in NodeMessageType]: MessageHandler<T> } = {
   },
   DATABASE_SHUTDOWN_COORDINATED: toReplica(onEnd),
   DATABASE_SLEEP_ASK: toReplica(onSleepAsked),
-  DATABASE_SLEEP_TOLD: toReplica(onSleepAnswered),
+  // Only nodes of release 0.6.0 send the question.
+  DATABASE_SLEEP_TOLD: () => undefined,
   DATABASE_WAKEUP_REQUEST: toReplica(onWakeRequest),
   DATABASE_ADDRESS_CLAIM: fromMember(({ context }, from, message) => onClaim(context, from, message)),
   DATABASE_ADDRESS_NOTED: fromMember(({ context, replicas }, from, message) => {
@@ -226,7 +227,6 @@ const REQUESTS: { readonly [K in CallerRequest['kind']]: RequestHandler<K> } = {
   },
   delete: ({ endings }, askId, request) => endings.ask(askId, request),
   hibernate: inSteps(hibernating),
-  proveAsleep: onProofAsked,
   verify: onVerifyAsked,
   putKey,
   putErasure,

@@ -14,7 +14,6 @@ const MAY_GO_ON: Readonly<Record<CallerRequest['kind'], boolean>> = {
   closeAbandoned: false,
   delete: true,
   hibernate: false,
-  proveAsleep: false,
   verify: false,
   putKey: false,
   putErasure: false,

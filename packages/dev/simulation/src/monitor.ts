@@ -30,8 +30,8 @@ type AnswerEffect = Extract<CoordinatorEffect, { type: 'answer' }>
 export class Monitor implements Observer {
   /** Gives a node's answer to the clients. */
   onAnswer: (node: SimNode, effect: AnswerEffect) => void = () => {}
-  /** Gives a read the proof that its database sleeps, or undefined if there is none. */
-  onSleepProof: (askId: string, proof: StopRecord | undefined) => void = () => {}
+  /** A node has proven that its replica sleeps with every write. */
+  onSleepProof: (node: SimNode, proof: StopRecord) => void = () => {}
   /** Called for each message that a node sends, so that a fault can strike at that moment. */
   onSent: (node: SimNode, message: NodeMessage) => void = () => {}
   onPerformed: (node: SimNode, effect: CoordinatorEffect) => void = () => {}
@@ -95,7 +95,6 @@ export class Monitor implements Observer {
       case 'recordChanged':
         return this.outcomes.recordChanged(node, effect.record)
       case 'answer':
-        if (effect.result.ok && 'proof' in effect.result) return this.onSleepProof(effect.askId, effect.result.proof)
         this.outcomes.answered(node, effect)
         // Nobody waits for the answers to operators.
         return effect.askId.startsWith('operator') ? undefined : this.onAnswer(node, effect)

@@ -49,6 +49,8 @@ export class Network {
   messages = 0
   /** Chooses messages that get lost. */
   drops: (to: string, message: NodeMessage) => boolean = () => false
+  /** Sees each message that arrives. */
+  onDelivered: (message: NodeMessage) => void = () => {}
   /** Some way was cut or opened. */
   onChanged: () => void = () => {}
 
@@ -143,6 +145,7 @@ export class Network {
       const endpoint = this.#endpoints.get(to)
       if (!endpoint?.alive || link?.generation !== generation) return
       this.messages += 1
+      this.onDelivered(message)
       endpoint.received(from, message)
     })
   }

@@ -1,8 +1,8 @@
 import { effectiveReplicas } from '@dbcluster/metadata'
-import type { StopRecord } from '@dbcluster/protocol'
 import type { RaftServer } from './model/raft/raft-server.js'
 import type { Query, Reply } from './query.js'
 import type { SimNode } from './sim-node.js'
+import { SimProofs } from './sim-proofs.js'
 import type { Ways } from './sleepers.js'
 import type { World } from './world.js'
 
@@ -32,18 +32,11 @@ interface Task {
  */
 export class Serving {
   readonly #world: World
-
-  /** Reads that wait for a proof that their database sleeps. */
-  readonly #proofs = new Map<string, (proof: StopRecord | undefined) => void>()
-  #proofCount = 0
+  readonly #proofs: SimProofs
 
   constructor(world: World) {
     this.#world = world
-    world.monitor.onSleepProof = (askId, proof) => {
-      const answer = this.#proofs.get(askId)
-      this.#proofs.delete(askId)
-      answer?.(proof)
-    }
+    this.#proofs = new SimProofs(world)
   }
 
   serve(task: Task): void {
@@ -75,20 +68,13 @@ export class Serving {
   #readAsleep(task: Task): void {
     const { node, query } = task
     const { name, key } = query
-    this.#prove(task, (proof) => {
+    this.#proofs.prove(node, name, (proof) => {
       const directory = node.machine.directory(name)
       const fields = ['clusterId', 'run', 'lastIndex', 'lastTerm'] as const
       const isSame = proof !== undefined && fields.every((field) => directory?.stopRecord?.[field] === proof[field])
       if (directory === undefined || !isSame || node.core?.ownReplica(name).stopped !== proof) return this.#enter(task)
       task.done({ ok: true, value: directory.log.valueAt(key, proof.lastIndex), history: historyOf(directory) })
     })
-  }
-
-  #prove({ node, query: { name } }: Task, then: (proof: StopRecord | undefined) => void): void {
-    this.#proofCount += 1
-    const askId = `${name}/proof-${this.#proofCount}`
-    this.#proofs.set(askId, then)
-    node.dispatch({ type: 'asked', askId, request: { kind: 'proveAsleep', name } })
   }
 
   #waysOf(task: Task): Ways {
@@ -100,7 +86,8 @@ export class Serving {
         this.#ask(task, other, again)
       else again(`${node.peerId} does not reach the writer`)
     }
-    return { done, again, forward, wake: () => this.#enter(task), prove: (then) => this.#prove(task, then) }
+    const prove: Ways['prove'] = (then) => this.#proofs.prove(node, task.query.name, then)
+    return { done, again, forward, prove, wake: () => this.#enter(task) }
   }
 
   /** Runs behind the gate. A query leaves the gate before it is retried or forwarded. */

@@ -1,4 +1,5 @@
 import { monotonicMs } from '@dbcluster/base'
+import { type ProofPurpose, SleepProver, type SleepQuestion } from '@dbcluster/coordinator'
 import {
   decodeMessage,
   encodeMessage,
@@ -7,7 +8,6 @@ import {
   type StopRecord,
 } from '@dbcluster/protocol'
 import type { DatabaseComponents } from '../components.js'
-import { type ProofPurpose, SleepProver, type SleepQuestion } from './core/sleep-prover.js'
 
 /** A proof asks again long before this time, and still counts a late response. */
 const RESPONSE_WITHIN_MS = 2_500

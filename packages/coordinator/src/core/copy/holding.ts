@@ -62,8 +62,8 @@ export const onPropose = (
   if (order < 0) return
   const copy: PendingCopy = { ...before, promised: ballot, ...(outcome && { accepted: { ballot, outcome } }) }
   pass.save({ copy, copyTerm: termAfter(pass, message) })
-  // A higher ballot ends this node's own work. Confirmations of sleep must not outlast a change of voters.
-  if (order > 0) pass.become({ copying: undefined, question: undefined })
+  // A higher ballot ends this node's own work.
+  if (order > 0) pass.become({ copying: undefined })
   const { plan: _, ...vote } = copy
   pass.emit({ type: 'send', to: from, message: { type: 'DATABASE_COPY_VOTE', name, clusterId, ...vote } })
 }

@@ -18,7 +18,6 @@ import { resumePorts, yieldPorts } from '../replica/ports.js'
 import type { ReconcileContext } from '../replica/reconcile-context.js'
 import { noteWake } from '../replica/repair-wake.js'
 import { NEVER } from '../replica/replica.js'
-import { prove } from '../replica/sleep-proofs.js'
 import { checkIdle, closeAfterRepair, closeWhenIdle, drain, followStopped, stop } from '../replica/sleeping.js'
 import { start } from '../replica/starting.js'
 import { answerVerifiers, verify } from '../replica/verifying.js'
@@ -84,7 +83,6 @@ const RULES: readonly Rule[] = [
   continueRepair,
   continueCopy,
   closeAfterRepair,
-  prove,
   verify,
   compare,
   answerVerifiers,

@@ -164,8 +164,7 @@ export class Replicas extends Part implements LocalReplicas {
 
   /** Removes a replica from memory. Callers that wait for it get an answer, because its deadlines go with it. */
   forget(name: string): void {
-    const { readers = [], verifiers = [] } = this.get(name) ?? {}
-    for (const { askId } of readers) this.context.answer(askId, { ok: true, proof: undefined })
+    const { verifiers = [] } = this.get(name) ?? {}
     for (const { askId } of verifiers) this.context.answer(askId, { ok: true, ...UNKNOWN })
     this.#hosting.places.forget(name)
     for (const index of [

@@ -19,22 +19,6 @@ export type Removal = Pick<
 /** What this node reports about a replica to the other nodes, besides its address. The run is the present one by default. */
 export type Report = Omit<ReplicaState, 'clusterId' | 'address' | 'former' | 'claim' | 'recovery'>
 
-/** A caller who wants to read the file of a replica that sleeps. */
-interface Reader {
-  readonly askId: string
-  readonly deadlineMs: number
-}
-
-/** One question to the nodes of the other replicas. */
-interface Question {
-  readonly number: number
-  /** How many readers were waiting when the question was sent. The answers are valid only for those readers. */
-  readonly readers: number
-  /** By node: whether that node's replica would vote for the local one. */
-  readonly votes: ReadonlyMap<string, boolean>
-  readonly againMs: number
-}
-
 /** A Raft address whose ports a replica has leased, but which it may not use yet. */
 export interface AddressClaim {
   readonly address: PortOffer
@@ -154,9 +138,6 @@ export interface Replica {
   readonly removal?: Removal | undefined
   readonly watch: Watch
   readonly copying?: CopyStep | undefined
-  /** Callers that wait for a proof of sleep to read the file. `question` is the open request to the other nodes for that proof. */
-  readonly readers: readonly Reader[]
-  readonly question?: Question | undefined
   /** When the replica's content was last hashed for a comparison with the other replicas. */
   readonly hashedMs: number
   readonly integrity?: Integrity
@@ -193,7 +174,6 @@ export const newReplica = (saved: LocalReplica): Replica => ({
   abandonAtMs: NEVER,
   isRemembered: false,
   watch: UNWATCHED,
-  readers: [],
   hashedMs: Number.NEGATIVE_INFINITY,
   ...NEW_RUN,
 })

@@ -1,7 +1,6 @@
 import { type NodeMessageOf, type StopRecord, UNSURE_OF_SLEEP } from '@dbcluster/protocol'
-import type { CallerRequest } from '../caller-requests.js'
 import { peerOfRaftId } from '../database/placement/repair-facts.js'
-import type { Hosting, ReconcileContext } from './reconcile-context.js'
+import type { ReconcileContext } from './reconcile-context.js'
 import { keyOf } from './replica.js'
 
 /*
@@ -46,76 +45,6 @@ export const onSleepAsked = (
   const answer = voteOnSleep(pass, from, { ...message, run: 0 })
   if (answer === UNSURE_OF_SLEEP) return
   pass.send(from, { type: 'DATABASE_SLEEP_TOLD', ...keyOf(pass.replica), question, raftId, vote: answer === raftId })
-}
-
-/** Callers that may wait at once to read one database; each holds a request open already. */
-const MAX_READERS = 2_000
-/** The time limit of a proof. The leader may stop 1.5 s after the other replicas, and its node does not answer before that. */
-const ANSWER_WITHIN_MS = 2_500
-/** Silent nodes are asked again after this time, and later after half the time that has passed. They may be silent because they are busy. */
-const ASK_AGAIN_MS = 100
-
-/** The answer has no proof if the database is awake, or too few nodes answer. */
-export const onProofAsked = (
-  { context, replicas }: Pick<Hosting, 'context' | 'replicas'>,
-  askId: string,
-  { name }: CallerRequest<'proveAsleep'>,
-): void => {
-  const readers = replicas.get(name)?.readers
-  if (readers === undefined || readers.length >= MAX_READERS)
-    return context.answer(askId, { ok: true, proof: undefined })
-  const reader = { askId, deadlineMs: context.nowMs + ANSWER_WITHIN_MS }
-  replicas.update(name, (pass) => pass.become({ readers: [...readers, reader] }))
-}
-
-export const onSleepAnswered = (
-  pass: ReconcileContext,
-  from: string,
-  message: NodeMessageOf<'DATABASE_SLEEP_TOLD'>,
-): void => {
-  const { question } = pass.replica
-  if (question?.number !== message.question) return
-  const isVoter = pass.stopped?.voters.some(({ id }) => id === message.raftId) === true
-  pass.become({ question: { ...question, votes: new Map([...question.votes, [from, isVoter && message.vote]]) } })
-}
-
-/** Asks the nodes of the other replicas, and answers the readers. */
-export const prove = (pass: ReconcileContext): boolean => {
-  const { replica, nowMs } = pass
-  const { readers } = replica
-  const [first] = readers
-  if (first === undefined) return false
-  const isLeaving = replica.phase === 'removing' || replica.phase === 'lost'
-  if (isLeaving || pass.isDue(first.deadlineMs)) return answer(pass, readers.length)
-  if (isUnsure(pass)) return false
-  const own = pass.stopped
-  if (own === undefined) return answer(pass, readers.length)
-  const question = replica.question ?? {
-    number: pass.freshNumber(),
-    readers: readers.length,
-    votes: new Map<string, boolean>(),
-    againMs: 0,
-  }
-  const { votes } = question
-  const missing = Math.floor(own.voters.length / 2) - [...votes.values()].filter(Boolean).length
-  if (missing <= 0) return answer(pass, question.readers, own)
-  const silent = pass.others.filter(({ peerId }) => !votes.has(peerId))
-  if (silent.filter(({ peerId }) => pass.context.isLive(peerId)).length < missing) return answer(pass, readers.length)
-  if (!pass.isDue(question.againMs)) return false
-  const { lastIndex, lastTerm } = own
-  const ask = { type: 'DATABASE_SLEEP_ASK', ...keyOf(replica), question: question.number, lastIndex, lastTerm } as const
-  for (const { peerId } of silent) pass.send(peerId, ask)
-  const waitedMs = ANSWER_WITHIN_MS - (first.deadlineMs - nowMs)
-  pass.become({ question: { ...question, againMs: nowMs + Math.max(ASK_AGAIN_MS, waitedMs / 2) } })
-  return true
-}
-
-/** Answers the first readers. Readers that arrived after this question get the next one. */
-const answer = (pass: ReconcileContext, count: number, proof?: StopRecord): true => {
-  const { readers } = pass.replica
-  for (const { askId } of readers.slice(0, count)) pass.emit({ type: 'answer', askId, result: { ok: true, proof } })
-  pass.become({ readers: readers.slice(count), question: undefined })
-  return true
 }
 
 /**

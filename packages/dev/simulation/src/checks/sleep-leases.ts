@@ -15,6 +15,7 @@ export class SleepLeases {
   constructor(world: World) {
     this.#world = world
     world.monitor.onPerformed = ({ peerId }, effect) => this.#onPerformed(peerId, effect)
+    world.monitor.onSleepProof = ({ peerId }, proof) => this.#onProven(peerId, proof)
   }
 
   /** No node may read a file that lacks a committed write. */
@@ -26,17 +27,17 @@ export class SleepLeases {
     }
   }
 
+  #onProven(peerId: string, proof: StopRecord): void {
+    const needed = Math.floor(proof.voters.length / 2)
+    const isVoter = (other: string): boolean => proof.voters.some(({ id }) => id.startsWith(`${other}.`))
+    const others = this.#world.random.shuffle([...(this.#confirmers.get(peerId) ?? [])].filter(isVoter))
+    const majority = [peerId, ...others.slice(0, needed)]
+    if (others.length >= needed) this.#leases = [...this.#leases, { holder: peerId, majority, proof }]
+  }
+
   #onPerformed(peerId: string, effect: CoordinatorEffect): void {
     if (effect.type === 'send' && effect.message.type === 'DATABASE_SLEEP_TOLD' && effect.message.vote)
       this.#confirmers.set(effect.to, (this.#confirmers.get(effect.to) ?? new Set<string>()).add(peerId))
-    if (effect.type === 'answer' && effect.result.ok && 'proof' in effect.result && effect.result.proof) {
-      const { proof } = effect.result
-      const needed = Math.floor(proof.voters.length / 2)
-      const isVoter = (other: string): boolean => proof.voters.some(({ id }) => id.startsWith(`${other}.`))
-      const others = this.#world.random.shuffle([...(this.#confirmers.get(peerId) ?? [])].filter(isVoter))
-      const majority = [peerId, ...others.slice(0, needed)]
-      if (others.length >= needed) this.#leases = [...this.#leases, { holder: peerId, majority, proof }]
-    }
     if (effect.type === 'startReplica' || effect.type === 'removeReplica') {
       for (const confirmers of this.#confirmers.values()) confirmers.delete(peerId)
       this.#leases = this.#leases.filter(({ majority }) => !majority.includes(peerId))

@@ -1,6 +1,6 @@
 import { LIMITS, type StopRecord, UNSURE_OF_SLEEP } from '@dbcluster/protocol'
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
-import { type ProofPurpose, SleepProver, type SleepQuestion } from '../src/leases/core/sleep-prover.js'
+import { type ProofPurpose, SleepProver, type SleepQuestion } from '../src/index.js'
 
 interface Request {
   readonly peerId: string
@@ -172,4 +172,11 @@ test('a position needs voters that have ended the same run, and waits for none',
   expect(proofs).toEqual([{ outcome: 'none' }, { outcome: 'open' }])
   own = 'unsure'
   expect(prove('app_users', 'position').outcome).toBe('none')
+})
+
+test('a vote still counts when the log of the replica has grown in the same sleep', () => {
+  const [proof, request] = [prove(), next('C')]
+  own = { ...(own as StopRecord), lastIndex: 8 }
+  request.respond('yes')
+  expect(proof.outcome).toBe('proven')
 })

@@ -1,5 +1,7 @@
-import { type Coordinator, peerOfRaftId } from '@dbcluster/coordinator'
 import { LIMITS, type StopRecord, UNSURE_OF_SLEEP } from '@dbcluster/protocol'
+import { peerOfRaftId } from '../core/database/placement/repair-facts.js'
+import type { SleepQuestion } from '../core/replica/sleep-proofs.js'
+import type { CoordinatorView } from './coordinator-view.js'
 
 /** Proofs that may be open at once; each holds a request open already. A further one fails, and its read wakes the database. */
 const PROOFS_MAX = 50_000
@@ -14,14 +16,11 @@ const POLL_MS = 25
 /** While a node has not responded, further questions to it gather for up to this time. */
 const GATHER_MS = 5
 
-/** Where a sleeping replica has stopped. */
-export type SleepQuestion = Parameters<Coordinator['voteOnSleep']>[1]
-
 /** Why a node wants a proof. For a `position`, the majority must have ended the same run, so that any later write needs a later run. */
 export type ProofPurpose = keyof typeof LIMIT_MS
 
 /** What a {@link SleepProver} needs from its node. */
-export interface SleepProverComponents extends Pick<Coordinator, 'certainStop' | 'voteOnSleep'> {
+export interface SleepProverComponents extends Pick<CoordinatorView, 'certainStop' | 'voteOnSleep'> {
   readonly peerId: string
   reaches(peerId: string): boolean
   /** Sends questions in one request. It calls back once, with the result of `voteOnSleep` for each, or with none after a failure. */
@@ -35,9 +34,9 @@ export interface SleepProverComponents extends Pick<Coordinator, 'certainStop' |
   callAfter(delayMs: number, call: () => void): void
 }
 
-/** The votes on one stop record. */
+/** The votes on one sleep. */
 interface Tally {
-  readonly stopped: StopRecord
+  stopped: StopRecord
   /** The nodes of the other voters, in the order in which they are asked. `silent`: it has been asked, and has given no answer. */
   readonly peers: Map<string, 'unasked' | 'asked' | 'silent' | 'yes' | 'no'>
   againMs: number
@@ -61,7 +60,7 @@ interface Line {
 
 /**
  * Gathers the votes that prove the sleep of local replicas. Concurrent proofs share their requests. A proof asks only as many nodes as a
- * majority needs, and the others if one of those refuses, fails or is late. The coordinator decides each vote.
+ * majority needs, and the others if one of those refuses, fails or is late. The node and the simulation both run this class.
  */
 export class SleepProver {
   readonly #components: SleepProverComponents
@@ -88,9 +87,11 @@ export class SleepProver {
   #advance(proof: Proof): void {
     const [stopped, nowMs] = [this.#components.certainStop(proof.name), this.#components.nowMs()]
     const isLate = nowMs - proof.beganMs >= LIMIT_MS[proof.purpose]
+    if (proof.tally !== undefined && !keepsVotes(proof.tally.stopped, stopped)) proof.tally = undefined
     if (stopped === undefined) return !isLate && this.#waitsForOwnStop(proof) ? undefined : this.#end(proof, undefined)
-    if (proof.tally?.stopped !== stopped) proof.tally = this.#tallyOf(stopped, nowMs)
+    proof.tally ??= this.#tallyOf(stopped, nowMs)
     const { tally } = proof
+    tally.stopped = stopped
     const states = [...tally.peers]
     const missing = Math.floor(stopped.voters.length / 2) - states.filter(([, state]) => state === 'yes').length
     if (missing <= 0) return this.#end(proof, stopped)
@@ -175,6 +176,10 @@ export class SleepProver {
     return line
   }
 }
+
+/** A vote for a log holds for a longer one too. No vote outlasts a wake, a hold for a copy, or a change of voters. */
+const keepsVotes = (before: StopRecord, now: StopRecord | undefined): boolean =>
+  now?.voters === before.voters && now.run === before.run && now.lastIndex >= before.lastIndex
 
 const questionOf = ({ proof: { name, purpose }, tally }: Line['waiting'][number]): SleepQuestion => {
   const { clusterId, run, lastTerm, lastIndex } = tally.stopped
