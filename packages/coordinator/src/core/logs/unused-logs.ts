@@ -20,7 +20,7 @@ type Components = Pick<Hosting, 'replicas' | 'health' | 'sync'> & { readonly end
  */
 export class UnusedLogs extends Part {
   readonly #view: Components & { readonly context: CoreContext }
-  /** By the cluster id of each log that this node would delete. */
+  /** By the cluster id and the wait of each unused log. So a voter that only rejoins the roster does not cut a wait short. */
   #unusedSinceMs = new Map<string, number>()
   #checkAtMs = 0
 
@@ -48,10 +48,12 @@ export class UnusedLogs extends Part {
     this.#unusedSinceMs = new Map()
     for (const log of table.sharedLogs.filter((one) => !this.#mayHaveDatabases(one))) {
       const { clusterId, generation } = log.decree
-      const sinceMs = before.get(clusterId) ?? nowMs
-      const isDue = this.#isDue(log, nowMs - sinceMs)
+      const waitMs = this.#waitMs(log)
+      const key = `${clusterId} ${waitMs}`
+      const sinceMs = before.get(key) ?? nowMs
+      const isDue = this.#isDue(log, nowMs - sinceMs - waitMs)
       // After an objection, the wait begins again.
-      this.#unusedSinceMs.set(clusterId, isDue ? nowMs : sinceMs)
+      this.#unusedSinceMs.set(key, isDue ? nowMs : sinceMs)
       if (!isDue) continue
       context.log('info', 'Deleting a shared log that has no databases', { database: log.name })
       this.#view.endings.expire(log.name, generation)
@@ -62,16 +64,21 @@ export class UnusedLogs extends Part {
     return !this.#view.sync.synced || this.context.table.voterSets().has(name)
   }
 
+  #waitMs({ name, decree }: DatabaseRecord): number {
+    const { members, table, config } = this.context
+    const staying = members.filter(
+      ({ peerId }) => isVoterOfLog(name, peerId) && table.node(peerId)?.info.value.draining !== true,
+    )
+    return staying.length < decree.replicationFactor ? Math.min(config.logUnusedMs, ABANDONED_MS) : config.logUnusedMs
+  }
+
   /** The voters delete their log, one after the other. Other nodes do so only if no voter is a member. */
-  #isDue(log: DatabaseRecord, unusedMs: number): boolean {
+  #isDue(log: DatabaseRecord, lateMs: number): boolean {
     const { context } = this
-    const { members, table, config, self } = context
+    const { members, self } = context
     const voters = members.map(({ peerId }) => peerId).filter((peerId) => isVoterOfLog(log.name, peerId))
     const rank = (voters.length === 0 ? context.liveMembers() : voters).indexOf(self.peerId)
-    const staying = voters.filter((peerId) => table.node(peerId)?.info.value.draining !== true)
-    const isAbandoned = staying.length < log.decree.replicationFactor
-    const waitMs = Math.min(config.logUnusedMs, isAbandoned ? ABANDONED_MS : Number.POSITIVE_INFINITY)
-    if (rank < 0 || unusedMs < waitMs + rank * CHECK_EVERY_MS || this.isNeeded(log)) return false
+    if (rank < 0 || lateMs < rank * CHECK_EVERY_MS || this.isNeeded(log)) return false
     const isLive = (peerId: string): boolean => context.isLive(peerId)
     return context.isMajorityWithUs(context.connected) && refusalIfUnreached(log, members, isLive) === undefined
   }

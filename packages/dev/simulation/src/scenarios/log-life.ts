@@ -56,9 +56,12 @@ export const logStays: Scenario = {
     world.run(random.between(200, 3_000))
     victim.crash(1)
     faults.keepAbsent([victim])
-    if (random.chance(0.5)) victim.loseStore()
+    const isEmptied = random.chance(0.5)
+    if (isEmptied) victim.loseStore()
     schedule.after(random.between(10_000, 30_000), () => faults.bringIn(victim))
-    if (random.chance(0.7)) faults.rage(30_000, random.between(2_000, 6_000), MIX)
+    // If the databases have moved and faults kept the emptied node out of the roster, the log would rightly be deleted.
+    if (random.chance(0.7) && (!isEmptied || world.nodes.length === 3))
+      faults.rage(30_000, random.between(2_000, 6_000), MIX)
     world.run(41_000)
   },
 }
