@@ -3,6 +3,7 @@ import type { DatabaseRecord, StopRecord } from '@dbcluster/protocol'
 import { beforeEach, describe, expect, test } from '@jest/globals'
 import { isSleepOver } from '../src/core/replica/sleeps.js'
 import { isA, type LocalCluster, type LocalNode } from './support/local-cluster.js'
+import { proveAsleep } from './support/prove-asleep.js'
 import { sleeper, startWith } from './support/sleepers.js'
 
 const NAME = 'app_one'
@@ -30,11 +31,8 @@ beforeEach(() => {
 describe('a replica that has taken deltas', () => {
   test('proves its sleep at its last delta, and refuses that of a replica without it', () => {
     write('AB')
-    for (const letter of 'AC')
-      node(letter).dispatch({ type: 'asked', askId: 'read', request: { kind: 'proveAsleep', name: NAME } })
-    cluster.run()
-    expect(node('A').answers.get('read')).toMatchObject({ proof: WRITTEN })
-    expect(node('C').answers.get('read')).toEqual({ ok: true, proof: undefined })
+    expect(proveAsleep(cluster, 'NodeA', NAME)).toMatchObject(WRITTEN)
+    expect(proveAsleep(cluster, 'NodeC', NAME)).toBe('none')
     expect(storedAt('A').lastIndex).toBe(9)
   })
 
