@@ -36,6 +36,7 @@ type Refused = Exclude<SleeperOutcome, { readonly position: SleeperPosition }>
 
 interface Components extends Omit<WrittenFilesComponents, 'positions' | 'onChange' | 'recoveryOf'> {
   readonly holdsLogs?: boolean
+  readonly endTasks?: (path: string) => Promise<unknown>
   readonly hosted: ReadonlyMap<string, unknown>
   readonly tasks: TaskQueues
   readonly room: Pick<RoomWatch, 'short' | 'start'>
@@ -69,6 +70,14 @@ export class HostedSleepers implements Sleepers {
 
   knownPosition(name: string): SleeperPosition | undefined {
     return this.#open.get(name)?.position
+  }
+
+  endOf(name: string, stopped: StopRecord): Pick<StopRecord, 'lastIndex' | 'lastTerm'> {
+    const known = this.#open.peek(name)?.position
+    if (known?.clusterId === stopped.clusterId && known.run === stopped.run) return known
+    const { run, last } = this.#positions.get(stopped.clusterId) ?? {}
+    const isLater = run === stopped.run && last !== undefined && last.index > stopped.lastIndex
+    return isLater ? { lastIndex: last.index, lastTerm: last.term } : stopped
   }
 
   append(name: string, delta: Delta): Promise<SleeperOutcome> {
@@ -185,13 +194,13 @@ export class HostedSleepers implements Sleepers {
 
   /** @returns undefined if a file is damaged, or the changes do not fit */
   async #write(sleeper: OpenSleeper, delta: Delta): Promise<OpenSleeper | undefined> {
-    const { releaseFile, holdsLogs = false } = this.#components
+    const { releaseFile, endTasks = releaseFile, holdsLogs = false } = this.#components
     const { directory, last } = sleeper
     const index = sleeper.index ?? (last && readWalUpTo(directory, last.wal))
     if (last !== undefined && index === undefined) return undefined
     const storeId = this.#positions.storeId ?? (await this.#positions.begin())
-    // A reader that has opened the file without a WAL would delete the WAL when it closes.
-    if (last === undefined) await releaseFile(replicaFiles(directory).database).then(() => removeWal(directory))
+    // A connection that has opened the file without a WAL would delete the WAL when it closes, unless it takes the file for immutable.
+    if (last === undefined) await endTasks(replicaFiles(directory).database).then(() => removeWal(directory))
     try {
       const after = withDelta({ ...sleeper, index }, delta, { storeId, keepsCommands: holdsLogs })
       if (after !== undefined) this.#positions.set(after, storedOf(after), last === undefined ? 'file' : 'frames')

@@ -11,7 +11,7 @@ import { replicaSpecOf } from './start/replica-spec-of.js'
 import { makeRoom, type Owner } from './take-name.js'
 import type { TaskQueues } from './task-queues.js'
 
-interface Components extends Pick<ReplicaHostComponents, 'security' | 'fetchFile'> {
+interface Components extends Pick<ReplicaHostComponents, 'security' | 'fetchFile' | 'beforeLeavingSleep'> {
   readonly tasks: TaskQueues
   readonly room: RoomWatch
   readonly seeds: Seeds
@@ -25,9 +25,9 @@ interface Components extends Pick<ReplicaHostComponents, 'security' | 'fetchFile
 /** The part of a host that makes replicas without a process. */
 export const createNewReplicas = (
   { dataDir, timing, dateMs, raftListenHost }: ReplicaHostInit,
-  { tasks, room, seeds, security, stop, takeName, fetchFile, integrity, written }: Components,
+  { tasks, room, seeds, security, stop, takeName, fetchFile, integrity, written, beforeLeavingSleep }: Components,
 ): NewReplicas => {
-  const copies = new ReplicaCopies(dataDir, { tasks, fetchFile, stop, dateMs, integrity, written })
+  const copies = new ReplicaCopies(dataDir, { tasks, fetchFile, stop, dateMs, integrity, written, beforeLeavingSleep })
   return {
     copies,
     write: (replica) =>

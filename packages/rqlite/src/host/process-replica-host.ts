@@ -108,9 +108,11 @@ export class ProcessReplicaHost implements ReplicaHost {
 
   start(request: HostedReplicaRequest, listener: HostedReplicaListener): void {
     if (this.#isStopping) return
-    this.#tasks
-      .take(request.name, (superseded) => this.#starter.start(request, listener, superseded))
-      .catch(tellFailure(listener))
+    const [{ name }, tasks] = [request, this.#tasks]
+    const start = (superseded: AbortSignal): Promise<void> => this.#starter.start(request, listener, superseded)
+    const released = this.#components.beforeLeavingSleep?.(name)
+    const started = released === undefined ? tasks.take(name, start) : tasks.takeAfter(name, released, start)
+    started.catch(tellFailure(listener))
   }
 
   sleep(name: string, { run, lastIndex = 0 }: PlannedStop): Promise<StopRecord | undefined> {

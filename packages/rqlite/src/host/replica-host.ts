@@ -55,6 +55,13 @@ export interface ReplicaPorts {
 export interface ReplicaHostComponents {
   /** Resolves when nobody reads a replica's SQLite file: until then its rqlited is neither stopped nor started. */
   readonly releaseFile: (path: string) => Promise<unknown>
+  /** Ends only the other programs that have a sleeper's file open, before its first delta. Reads go on. @default `releaseFile` */
+  readonly endTasks?: (path: string) => Promise<unknown>
+  /**
+   * Takes back what a sleeper has pledged to a shared log, before it starts or is checked for a copy. It may take deltas meanwhile.
+   * Its result is undefined if there is nothing to wait for, and rejects if the replica must stay asleep. @default it has no pledges
+   */
+  readonly beforeLeavingSleep?: (name: string) => Promise<void> | undefined
   /** Fits snapshots between the private views of a file. @default there are none */
   readonly betweenViews?: BetweenViews
   /** Each change of voters follows a `proveVoters`. That waits for this function, and fails with it. */

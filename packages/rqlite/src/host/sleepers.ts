@@ -1,3 +1,4 @@
+import type { StopRecord } from '@dbcluster/protocol'
 import type { Delta, SleeperOutcome, SleeperPosition, SleepKey, StoredState } from '../sleeper/deltas.js'
 import type { CopiedVoters } from './sleeper-copies.js'
 
@@ -10,6 +11,8 @@ export interface Sleepers {
   position(name: string): Promise<SleeperOutcome>
   /** The same, if it is in memory. */
   knownPosition(name: string): SleeperPosition | undefined
+  /** Where the log of the replica with this stop record ends, with its deltas. It reads no file of the replica. */
+  endOf(name: string, stopped: StopRecord): Pick<StopRecord, 'lastIndex' | 'lastTerm'>
   /** Appends a committed delta to the WAL, without a sync. */
   append(name: string, delta: Delta): Promise<SleeperOutcome>
   /** Ends the deltas of a run and its voters for good, without a sync. It can be repeated. */

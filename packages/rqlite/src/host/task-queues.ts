@@ -22,6 +22,19 @@ export class TaskQueues {
     return this.queue(name, before ? (superseded) => before(name).then(() => work(superseded)) : work)
   }
 
+  /** Like {@link take}, once `ready` has resolved. Other tasks run meanwhile, and a later `take` calls this one off. */
+  takeAfter(name: string, ready: Promise<void>, work: (superseded: AbortSignal) => Promise<void>): Promise<void> {
+    const task = new AbortController()
+    const result = ready
+      .then(
+        () => (task.signal.aborted ? undefined : this.take(name, work)),
+        (error: unknown) => (task.signal.aborted ? undefined : Promise.reject(error)),
+      )
+      .finally(() => this.#tasks.delete(task))
+    this.#tasks.set(task, { name, result })
+    return result
+  }
+
   /** Like {@link take}, but does not abort the signals of earlier tasks. */
   queue<T>(name: string, work: (superseded: AbortSignal) => Promise<T>): Promise<T> {
     const task = new AbortController()

@@ -117,7 +117,8 @@ export const withDelta = (
   return { ...sleeper, last, index, position: { ...position, ...moved, ...size } }
 }
 
-const nextIndexOf = ({ lastIndex }: Delta['from']): number => Math.max(lastIndex + 1, FIRST_DELTA_INDEX)
+/** The index of the next delta. */
+export const nextIndexOf = ({ lastIndex }: Delta['from']): number => Math.max(lastIndex + 1, FIRST_DELTA_INDEX)
 
 const isSameSleep = (a: SleepKey, b: SleepKey): boolean =>
   a.clusterId === b.clusterId && a.recovery === b.recovery && a.run === b.run

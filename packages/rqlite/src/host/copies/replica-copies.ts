@@ -42,6 +42,7 @@ interface Components extends Pick<QuarantinePlace, 'dateMs'> {
   readonly fetchFile: FetchFile
   readonly written: WrittenFiles
   readonly integrity: { verifyInTurn(request: VerifyRequest): Promise<Verified | undefined> }
+  readonly beforeLeavingSleep: ((name: string) => Promise<void> | undefined) | undefined
   /** Ends what runs under a name. */
   stop(name: string): Promise<void>
 }
@@ -57,7 +58,8 @@ export class ReplicaCopies implements SleeperCopies {
     this.#components = components
   }
 
-  check(sleeper: Sleeper): Promise<number> {
+  async check(sleeper: Sleeper): Promise<number> {
+    await this.#components.beforeLeavingSleep?.(sleeper.name)
     return this.#whileAsleep(sleeper, async (directory) => {
       const { data } = replicaFiles(directory)
       const mismatch = await new LaunchMarks(this.#dataDir).mismatch(sleeper.name, sleeper)
