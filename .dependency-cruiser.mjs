@@ -26,7 +26,10 @@ const LAYERS = {
   // Private.
   'shared-log': { imports: ['protocol'] },
   // L3: the way of a request. The first three are private, and bundled into query.
-  replica: { imports: ['protocol', 'sql', 'metadata', 'coordinator', 'reader', 'rqlite'], types: ['copies'] },
+  replica: {
+    imports: ['protocol', 'sql', 'metadata', 'coordinator', 'reader', 'rqlite', 'shared-log'],
+    types: ['copies'],
+  },
   admin: { imports: ['protocol', 'auth', 'backup', 'sql', 'metadata', 'coordinator', 'monitor', 'rqlite', 'replica'] },
   jobs: { imports: ['protocol', 'auth', 'backup', 'sql', 'metadata', 'coordinator', 'rqlite', 'replica', 'admin'] },
   query: {

@@ -1997,6 +1997,9 @@ importers:
       '@dbcluster/rqlite':
         specifier: workspace:*
         version: link:../rqlite
+      '@dbcluster/shared-log':
+        specifier: workspace:*
+        version: link:../shared-log
       '@dbcluster/sql':
         specifier: workspace:*
         version: link:../sql

@@ -5,7 +5,7 @@ import { dirname, join, relative, resolve, sep } from 'node:path'
 
 /** An import of a private package, or a relative import, in a file of types. */
 const IMPORT =
-  /(?<=(?:from |import\()['"])(?:@dbcluster\/(base|replica|admin|jobs)(?:\/([\w-]+))?|(\.[^'"]*)\.js)(?=['"])/g
+  /(?<=(?:from |import\()['"])(?:@dbcluster\/(base|replica|admin|jobs|shared-log)(?:\/([\w-]+))?|(\.[^'"]*)\.js)(?=['"])/g
 
 /**
  * tsup bundles only the code of a private package. This copies the types that the package in `folder` imports from one to `dist/NAME`,

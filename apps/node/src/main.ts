@@ -39,7 +39,9 @@ const main = async (): Promise<void> => {
   void guardMemory(logger).catch((error: unknown) =>
     logger.warn('The guard of the memory failed', { error: String(error) }),
   )
+  const pathEnv = process.env.PATH
   const production = process.env.NODE_ENV === 'production'
+  const sharedLog = (['on', 'always'] as const).find((mode) => mode === process.env.DBCLUSTER_SHARED_LOG) ?? 'off'
   const program = (name: string): string => fileURLToPath(new URL(`./${name}.js`, import.meta.url))
   const programs = {
     spawner: program('spawner'),
@@ -61,7 +63,7 @@ const main = async (): Promise<void> => {
     starting.catch(endWith)
   }
   const start = (): Promise<Node> =>
-    startNode({ config, sharedSettings, logger, pathEnv: process.env.PATH, production, programs, onFatal, onDiskIsOld })
+    startNode({ config, sharedSettings, logger, pathEnv, production, sharedLog, programs, onFatal, onDiskIsOld })
   let starting = start()
   const stop = async (signal: string): Promise<void> => {
     logger.info('Stopping', { signal })

@@ -10,6 +10,8 @@ export interface NodeInit {
   /** `PATH`, in which an rqlited is looked for. */
   readonly pathEnv: string | undefined
   readonly production: boolean
+  /** Whether sleeping databases take writes. That is unfinished, so only tests and benchmarks choose another mode than `off`. */
+  readonly sharedLog: 'off' | 'on' | 'always'
   /** Absolute paths of the programs that a node runs beside itself. */
   readonly programs: {
     /** Starts rqlited processes. */

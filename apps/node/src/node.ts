@@ -14,7 +14,6 @@ import {
   createReplicaHost,
   createReplicaSecurity,
   createSpawnerHost,
-  keepQuarantinePurged,
   openDataLevel,
   openWithRoom,
   Remains,
@@ -58,6 +57,7 @@ import { readerSettings } from './reader-settings.js'
 import { removeLeftovers } from './remove-leftovers.js'
 import { replicaSecrets } from './replica-secrets.js'
 import { serveQueries } from './serve-queries.js'
+import { startUpkeep } from './start-upkeep.js'
 import { VERSION } from './version.js'
 import { whyNotReady } from './why-not-ready.js'
 
@@ -130,6 +130,8 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     onRequest: metrics.rqlitedRequest,
     readRows: (file, sql) => reader.hiddenRows(file, sql),
     releaseFile: (path) => Promise.all([reader.release(path), serving?.release(path), query.releaseFile(path)]),
+    endTasks: (path) => query.sharedLogs.endTasks(path),
+    beforeLeavingSleep: (name) => query.sharedLogs.beforeLeavingSleep(name),
     betweenViews: (path, isRequired, take) =>
       reader.views.checkpoint(path, isRequired, () => query.pageLogs.duringCheckpoint(path, take)),
     beforeVotersChange: (name, committed) => query.leases.beforeVotersChange(name, committed),
@@ -158,6 +160,10 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     ports: portSource(ports, advertiseAddress),
     replicas,
     gates,
+    files: {
+      endOf: (name, stopped) => replicas.sleepers.endOf(name, stopped),
+      mayHold: (name) => query.sharedLogs.mayHold(name),
+    },
     endLeases: (database) => query.leases.beforeCopy(database),
     hashContent: (name) => query.hashes.asleep(name),
     hashAt: (name, at) => query.hashes.at(name, at),
@@ -219,6 +225,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     leaseMemory,
     rawForms: RAW_FORMS,
     countTraffic: metrics.traffic,
+    sharedLog: { mode: init.sharedLog, countWake: metrics.wakeByWrite },
     sync: { ...config.database.pageLogs, count: metrics.watchSync(() => query.pageLogs.totals) },
     isMachineBusy: () => load.state === 'busy',
     backups,
@@ -248,8 +255,11 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   serveQueries(network, coordinator, query)
   const serving = openServing(init, readers, { query, reader, monitor, coordinator, network, logger })
   const founder = await isFounder(config, others)
+  query.sharedLogs.start()
+  onStop(() => query.sharedLogs.stop())
   await limitHeapGrowth(coordinator, () => coordinator.start({ founder }))
   onStop(() => coordinator.stop())
+  query.sharedLogs.review()
   await markDataLevel(coordinator.level)
   await stopOrphans(coordinator, replicas, identity.peerId)
   await query.loadJobs()
@@ -266,18 +276,8 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   const { peerId } = network
   const files = { remains, removedReplicas, backups, jobs: query.jobs, pageLogs: query.pageLogs }
   const eraser = openEraser({ coordinator, network, peerId, logger, ...files })
-  const startUpkeep = async (): Promise<() => Promise<void>> => {
-    await backups?.start()
-    await restoreTests?.start()
-    eraser.start()
-    const stopPurging = keepQuarantinePurged(dataDir, { retentionMs, logger, reachedMs })
-    return async () => {
-      stopPurging()
-      await Promise.all([eraser.stop(), restoreTests?.stop()])
-      await backups?.stop()
-    }
-  }
-  onStop(await afterDormancy(coordinator, startUpkeep, init.onFatal))
+  const upkeep = { backups, restoreTests, eraser, dataDir, purging: { retentionMs, logger, reachedMs } }
+  onStop(await afterDormancy(coordinator, () => startUpkeep(upkeep), init.onFatal))
   monitor.start()
   onStop(() => monitor.stop())
   const httpUrl = await serving?.start()

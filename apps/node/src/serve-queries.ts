@@ -6,6 +6,8 @@ import {
   FORWARD_PROTOCOL,
   LIMITS,
   PAGE_LOG_PROTOCOL,
+  SHARED_LOG_END_PROTOCOL,
+  SHARED_LOG_PROTOCOL,
   SLEEPERS_PROTOCOL,
   STANDING_LEASE_PROTOCOL,
   WATCH_PROTOCOL,
@@ -22,6 +24,8 @@ export const serveQueries = (network: Network, coordinator: Coordinator, query: 
   network.handleMessages(STANDING_LEASE_PROTOCOL, (incoming) => query.leases.receive(incoming), fromMembers)
   network.handle(PAGE_LOG_PROTOCOL, ({ from, payload }) => query.pageLogHandOver.handle(from, payload), fromMembers)
   network.handle(SLEEPERS_PROTOCOL, (incoming) => query.sleepers.handle(incoming), fromMembers)
+  network.handleMessages(SHARED_LOG_PROTOCOL, (incoming) => query.sharedLogs.receive(incoming), fromMembers)
+  network.handle(SHARED_LOG_END_PROTOCOL, (incoming) => query.sharedLogs.handleEnd(incoming), fromMembers)
   const requestsMax = LIMITS.waitingRequests
   network.handle(WATCH_PROTOCOL, (incoming) => query.handleClient(incoming), { audience: 'everyone', requestsMax })
   network.handle(DATA_VERSION_PROTOCOL, (incoming) => query.live.handleVersion(incoming), {
@@ -35,5 +39,6 @@ export const serveQueries = (network: Network, coordinator: Coordinator, query: 
     if (change.type !== 'recordChanged') return
     query.leases.onRecordChanged(change.record)
     query.live.onRecordChanged(change.record)
+    query.sharedLogs.onRecordChanged(change.record)
   })
 }

@@ -234,6 +234,7 @@ export {
 } from './peers/quarantine-question.js'
 export { RAFT_REPORT_PROTOCOL, type RaftPacket, RaftPacketSchema, type RaftReport } from './peers/raft-reports.js'
 export {
+  SHARED_LOG_END_PROTOCOL,
   SHARED_LOG_LIMITS,
   SHARED_LOG_PROTOCOL,
   type SharedLogPacket,

@@ -1,15 +1,18 @@
 import type { NetworkTime } from '@dbcluster/base'
 import type { Coordinator } from '@dbcluster/coordinator'
 import type { Copies } from '@dbcluster/copies'
-import type { CancelSignal } from '@dbcluster/protocol'
+import type { CancelSignal, Logger } from '@dbcluster/protocol'
 import type { FileReader } from '@dbcluster/reader'
 import type { ReplicaHost } from '@dbcluster/rqlite'
-import type { SqlPlanner } from '@dbcluster/sql'
+import type { Dialect, SqlPlanner } from '@dbcluster/sql'
 import type { QueryGates } from './gates.js'
 import type { StandingLeases, StandingLeasesComponents } from './leases/standing-leases.js'
 
 /** The replicas that this node hosts. */
-export type LocalReplicas = Pick<ReplicaHost, 'get' | 'file' | 'readFile' | 'seeds' | 'integrity'>
+export type LocalReplicas = Pick<
+  ReplicaHost,
+  'get' | 'file' | 'readFile' | 'seeds' | 'integrity' | 'sleepers' | 'logs' | 'view'
+>
 
 /** The network functions that a node uses to serve queries. */
 export interface QueryNetwork {
@@ -46,11 +49,29 @@ export interface QueryLimits {
   readonly resultBytesMax: number
 }
 
+/** How a node uses shared logs. */
+export interface SharedLogSettings {
+  /** `off`: each write wakes its sleeper. `always`: also a calm node uses a log. Any node keeps its pledges, and applies its logs. */
+  readonly mode: 'off' | 'on' | 'always'
+  /** Counts a write that wakes its database although the mode allows a log, by its reason. */
+  readonly countWake: (reason: string) => void
+}
+
 /** The components and settings that all databases of a node share. */
 export interface DatabaseComponents {
   readonly coordinator: Pick<
     Coordinator,
-    'ask' | 'database' | 'record' | 'ownReplica' | 'level' | 'certainStop' | 'voteOnSleep'
+    | 'ask'
+    | 'database'
+    | 'record'
+    | 'ownReplica'
+    | 'level'
+    | 'certainStop'
+    | 'voteOnSleep'
+    | 'ownSleep'
+    | 'places'
+    | 'records'
+    | 'roster'
   >
   readonly network: QueryNetwork
   readonly replicas: LocalReplicas
@@ -59,7 +80,7 @@ export interface DatabaseComponents {
   readonly transfersDirectory: string
   /** Reads the files of replicas. */
   readonly reader: Omit<FileReader, 'release' | 'close' | 'views'> & {
-    readonly views: Pick<FileReader['views'], 'open' | 'pendingCheckpoint'>
+    readonly views: Pick<FileReader['views'], 'open' | 'pendingCheckpoint' | 'execute' | 'checkpoint'>
   }
   /** Counts messages to other nodes by their kind, and the requests of clients that another node has answered. */
   readonly countTraffic: (kind: 'forward' | 'lease' | 'heartbeat' | 'forwardedRequest', count: number) => void
@@ -71,6 +92,10 @@ export interface DatabaseComponents {
   /** The gates that count the requests to each local replica, and make requests wait while the replica sleeps. */
   readonly gates: QueryGates
   readonly planner: SqlPlanner
+  /** That of the network's rqliteds. */
+  readonly dialect: Dialect
+  readonly sharedLog: SharedLogSettings
+  readonly logger: Logger
   readonly limits: QueryLimits
   /** The size limit in bytes for databases without their own `max_size`. 0 means no limit. */
   readonly maxSizeBytes: number

@@ -134,6 +134,13 @@ export const tooLarge = (what: string, isApplied: boolean): DbClusterError =>
 export const notLeader = (name: string): DbClusterError =>
   new DbClusterError('NOT_LEADER', `the replica of ${name} on this node is not its leader`)
 
+/** @throws DbClusterError `NOT_REPLICA` */
+export const notRunning = (name: string): never => {
+  throw new DbClusterError('NOT_REPLICA', `this node holds no running replica of ${name}`, {
+    hint: 'ask a node that does: the status of the database lists them',
+  })
+}
+
 /** The error codes after which a retry is safe and may succeed. They mean that no replica has served the request, so nothing was applied. */
 const ROUTE_CODES: ReadonlySet<string> = new Set([
   'NO_LEADER',

@@ -49,9 +49,17 @@ export class SleeperFiles {
     })
   }
 
-  /** Whether a result of {@link open} still holds. */
-  isCurrent(name: string, { stopped, file }: StoppedFile): boolean {
-    return stopped === this.#stopOf(name) && !this.#isDamaged(file)
+  /** A result of {@link open}, moved on to the deltas since. Undefined if the file has to be opened again. */
+  follow(name: string, opened: StoppedFile): StoppedFile | undefined {
+    const [stopped, { file }] = [this.#stopOf(name), opened]
+    if (stopped === undefined || this.#isDamaged(file)) return undefined
+    if (stopped === opened.stopped && file.frames === undefined) return opened
+    const position = this.#components.replicas.sleepers.knownPosition(name)
+    if (position === undefined || position.fileChecksum !== file.checksum || !isSameStop(position, stopped))
+      return undefined
+    if (stopped.run !== opened.stopped.run || stopped.clusterId !== opened.stopped.clusterId) return undefined
+    const { frames } = position
+    return stopped === opened.stopped && frames === file.frames ? opened : { stopped, file: { ...file, frames } }
   }
 
   /**
@@ -88,22 +96,29 @@ export class SleeperFiles {
     const [stopped, path] = [this.#stopOf(name), replicas.file(name)]
     this.#damaged.delete(path)
     if (stopped === undefined) return false
-    if (stopped.checksum !== undefined) return true
+    const files = stopped.checksum === undefined ? await replicas.sleepers.position(name) : undefined
+    if (files === undefined || (files.refused === undefined && files.position.takesDeltas)) return true
     if (stopped !== before || verified?.mayCopy !== true || !mayBeReadWithoutChecksum(path)) return false
     this.#withoutChecksum.add(stopped)
     return true
   }
 
   async #prepare(name: string): Promise<StoppedFile | 'unverified' | undefined> {
+    const { sleepers } = this.#components.replicas
+    // A stop record that counts deltas has no checksum. Only the host knows the state of those files.
+    if (this.#stopOf(name)?.checksum === undefined) await sleepers.position(name)
     const stopped = this.#stopOf(name)
     if (stopped === undefined) return undefined
-    const { checksum, run } = stopped
+    const position = stopped.checksum === undefined ? sleepers.knownPosition(name) : undefined
+    const written = position && isSameStop(position, stopped) ? position : undefined
+    const { run, checksum = written?.fileChecksum } = stopped
     const file = {
       path: this.#components.replicas.file(name),
       run: `asleep in ${run}`,
       tenant: splitInternalName(name).app,
       isImmutable: checksum !== undefined || run === 0,
       checksum,
+      ...(written && { frames: written.frames }),
     }
     if (checksum === undefined ? !this.#withoutChecksum.has(stopped) : this.#isDamaged(file)) return 'unverified'
     // The read reports any failure but damage.
@@ -121,5 +136,5 @@ export class SleeperFiles {
 }
 
 /** Whether two records describe the same stop. One of them may have got its checksum since. */
-export const isSameStop = (a: StopRecord, b: StopRecord): boolean =>
+export const isSameStop = (a: Omit<StopRecord, 'voters'>, b: StopRecord): boolean =>
   a.clusterId === b.clusterId && a.run === b.run && a.lastIndex === b.lastIndex && a.lastTerm === b.lastTerm

@@ -1,14 +1,16 @@
 import { type Deadline, monotonicMs } from '@dbcluster/base'
-import { type Consistency, DbClusterError } from '@dbcluster/protocol'
+import type { Consistency, DbClusterError } from '@dbcluster/protocol'
 import { outcomeOf, type RqliteResult, type RqliteStatement } from '@dbcluster/rqlite'
 import { Changes } from './changes.js'
 import type { DatabaseComponents } from './components.js'
 import type { Notebook } from './entries/notebook.js'
 import { SizeWatch } from './entries/size-limit.js'
 import type { Layout } from './entries/write-units.js'
-import { rqlitedTarget, type WriteCall, type WriteTarget } from './executor/write-target.js'
-import { writeFailure } from './failures.js'
+import { mustWake } from './executor/executor-target.js'
+import { type LeasedTarget, rqlitedTarget, type WriteCall, type WriteTarget } from './executor/write-target.js'
+import { notRunning, writeFailure } from './failures.js'
 import { Fence } from './fence.js'
+import { FileTasks } from './file-tasks.js'
 import type { SleeperFiles } from './integrity.js'
 import { type LeaseHolder, LeaseHolders } from './leases/lease-holders.js'
 import { type HeldLease, LEASE_MS, type ReadLease } from './leases/read-lease.js'
@@ -20,6 +22,7 @@ import type { StandingLeases } from './leases/standing-leases.js'
 import { SchemaCache } from './lookups/schema-cache.js'
 import { checkWritable } from './restrictions.js'
 import { type Seal, sealOf } from './rewrite/seal.js'
+import { type SharedWrites, WrittenReplica } from './shared-log/written-replica.js'
 import type { CommitSlots } from './writes/commit-slots.js'
 import { WriteQueue } from './writes/write-queue.js'
 
@@ -31,7 +34,7 @@ export interface CommitOptions extends Pick<WriteCall, 'transaction' | 'returnsR
 }
 
 /** What all databases of a node share. */
-interface Shared {
+interface Shared extends SharedWrites {
   readonly notebook: Notebook
   readonly leases: StandingLeases
   readonly commits: CommitSlots
@@ -50,6 +53,8 @@ export class LocalDatabase {
   readonly path: string
   readonly leases: ReplicaLeases
   readonly sleeping: SleepingReplica
+  readonly written: WrittenReplica
+  readonly tasks = new FileTasks()
   /** Orders the clients' writes, and combines small ones into one {@link commit}. */
   readonly queue: WriteQueue
   /** The time of the network. Writes take their time from it, because SQL can delete rows by their age. */
@@ -67,15 +72,14 @@ export class LocalDatabase {
   readonly #components: DatabaseComponents
   readonly #notebook: Notebook
   readonly #processes: LeaseHolders
-  /** The tasks of other processes that use the file while the database sleeps. {@link release} waits for them. */
-  readonly #tasks = new Set<Promise<unknown>>()
   #running: RunningReplica | undefined
   #release = new AbortController()
   #revocations = 0
   /** Whether rqlited has run, so that a writer may depend on this object. */
   #hasRun = false
 
-  constructor(components: DatabaseComponents, name: string, { notebook, leases, commits, files, proofs }: Shared) {
+  constructor(components: DatabaseComponents, name: string, shared: Shared) {
+    const { notebook, leases, commits, files, proofs } = shared
     this.name = name
     this.path = components.replicas.file(name)
     this.#components = components
@@ -84,8 +88,9 @@ export class LocalDatabase {
     this.leases = new ReplicaLeases(components, name, leases)
     const { coordinator } = components
     this.sleeping = new SleepingReplica({ coordinator, files, proofs, standing: this.leases.standing }, name)
+    this.written = new WrittenReplica({ ...components, ...shared, leases: this.leases, sleeping: this.sleeping }, name)
     this.fence = new Fence(coordinator, name)
-    this.queue = new WriteQueue(this, commits)
+    this.queue = new WriteQueue(this, { run: (commit) => (this.running ? commits.run(commit) : commit()) })
     this.#processes = new LeaseHolders(this.path)
   }
 
@@ -103,9 +108,9 @@ export class LocalDatabase {
   }
 
   /** Where writes go now, if this node can take them. */
-  get target(): WriteTarget | undefined {
+  get target(): LeasedTarget | undefined {
     const { running } = this
-    return running && rqlitedTarget(running)
+    return running === undefined ? this.written.target : rqlitedTarget(running, this.leases)
   }
 
   /** The seal: a mark that keeps a database empty until an import replaces it. @throws DbClusterError `NOT_REPLICA` unless the replica runs */
@@ -120,7 +125,7 @@ export class LocalDatabase {
 
   /** Whether rqlited is running, or a task started by {@link whileAsleep} still uses the file. */
   get isInUse(): boolean {
-    return this.#tasks.size > 0 || this.running !== undefined
+    return !this.tasks.isEmpty || this.running !== undefined
   }
 
   /** Whether this object has only served reads of the sleeping file, and all of them have ended. */
@@ -134,7 +139,7 @@ export class LocalDatabase {
   }
 
   /** Returns the {@link target}. @throws DbClusterError `NOT_REPLICA` if there is none */
-  requireTarget(): WriteTarget {
+  requireTarget(): LeasedTarget {
     return this.target ?? notRunning(this.name)
   }
 
@@ -144,9 +149,13 @@ export class LocalDatabase {
    * @throws DbClusterError `NOT_REPLICA`, `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
    */
   async lease(consistency: Consistency, deadline: Deadline): Promise<(ReadLease & HeldLease) | undefined> {
-    if (this.#components.gates.isClosed(this.name)) return deadline.wait(this.#sleepingLease(consistency))
-    const replica = this.requireRunning()
     const released = this.#release.signal
+    if (this.#components.gates.isClosed(this.name)) {
+      if (consistency === 'none' || !this.written.isInUse) return deadline.wait(this.#sleepingLease(consistency))
+      const lease = await this.written.lease(consistency, deadline)
+      return lease && { released, ...lease }
+    }
+    const replica = this.requireRunning()
     let lease: ReadLease | undefined
     if (consistency === 'weak') lease = await this.leases.awake(replica, deadline)
     else if (consistency === 'none') lease = await this.leases.stale(replica, deadline)
@@ -160,6 +169,11 @@ export class LocalDatabase {
    */
   async leaseForWrite(consistency: 'weak' | 'strong', deadline: Deadline): Promise<HeldLease> {
     const released = this.#release.signal
+    if (this.running === undefined && this.target !== undefined) {
+      const lease = await this.written.lease(consistency, deadline)
+      if (lease === undefined) throw mustWake('replicas')
+      return { file: lease.file, released }
+    }
     const replica = this.requireRunning()
     const isLeased = consistency === 'weak' && (await this.leases.forWrite(replica, deadline))
     return { file: isLeased ? replica.writerFile() : (await replica.provenLease(deadline)).file, released }
@@ -173,20 +187,20 @@ export class LocalDatabase {
   commit(statements: readonly RqliteStatement[], options: CommitOptions): Promise<readonly RqliteResult[]> {
     return this.leases.standing.write(async () => {
       const { deadline } = options
-      const replica = this.requireRunning()
-      await this.leases.beforeCommit(replica, deadline)
+      const target = this.requireTarget()
+      await target.beforeCommit(deadline)
       deadline.check()
       const record = this.#components.coordinator.database(this.name)
       checkWritable(record)
       this.fence.check(record)
       this.fence.passing += 1
       try {
-        const results = await this.#send(rqlitedTarget(replica), statements, options)
-        if (!isRolledBack(results, options)) await this.leases.afterCommit(replica, deadline)
+        const results = await this.#send(target, statements, options)
+        if (!isRolledBack(results, options)) await target.afterCommit(deadline)
         return results
       } catch (error) {
         // `RESULT_TOO_LARGE` tells the client that the write was applied. Every such acknowledgement requires a valid writer's lease.
-        if ((error as DbClusterError).code === 'RESULT_TOO_LARGE') await this.leases.afterCommit(replica, deadline)
+        if ((error as DbClusterError).code === 'RESULT_TOO_LARGE') await target.afterCommit(deadline)
         throw error
       } finally {
         this.fence.passing -= 1
@@ -224,14 +238,11 @@ export class LocalDatabase {
     consistency: Consistency,
     task: (lease: SleepingLease, released: AbortSignal) => Promise<T>,
   ): Promise<T | undefined> {
+    if ((await this.sleeping.current())?.file.frames) await this.written.fold()
     const lease = await this.#sleepingLease(consistency)
-    if (lease === undefined) return undefined
-    const running = task(lease, lease.released)
-    this.#tasks.add(running)
-    await Promise.allSettled([running])
-    this.#tasks.delete(running)
-    const { stopped } = this.#components.coordinator.ownReplica(this.name)
-    return lease.released.aborted || stopped !== lease.stopped ? undefined : running
+    if (lease === undefined || lease.file.frames) return undefined
+    const result = await this.tasks.run((ending) => task(lease, ending))
+    return this.#components.coordinator.ownReplica(this.name).stopped === lease.stopped ? result : undefined
   }
 
   /** Ends all leases, and waits for the tasks that still use the file. Call this before rqlited opens, closes or replaces the file. */
@@ -241,7 +252,7 @@ export class LocalDatabase {
     this.leases.standing.end()
     this.schema.clear()
     this.changes.announce()
-    await Promise.allSettled(this.#tasks)
+    await this.tasks.end()
   }
 
   async #send(
@@ -282,12 +293,6 @@ export class LocalDatabase {
     const lease = await this.sleeping.lease(consistency)
     return lease === undefined || released.aborted ? undefined : { released, ...lease }
   }
-}
-
-const notRunning = (name: string): never => {
-  throw new DbClusterError('NOT_REPLICA', `this node holds no running replica of ${name}`, {
-    hint: 'ask a node that does: the status of the database lists them',
-  })
 }
 
 const isRolledBack = (results: readonly RqliteResult[], { transaction }: CommitOptions): boolean =>

@@ -4,12 +4,15 @@ import { settingsOf } from '@dbcluster/metadata'
 import type { DatabaseRecord, HistoryRecord, LeasePacket, LogEntry } from '@dbcluster/protocol'
 import type { DatabaseComponents } from './components.js'
 import { Notebook } from './entries/notebook.js'
+import { Executor } from './executor/executor.js'
 import { SleeperFiles } from './integrity.js'
 import type { RunningReplica } from './leases/running-replica.js'
 import { SleepProofs } from './leases/sleep-proofs.js'
 import type { StandingLeases } from './leases/standing-leases.js'
 import { LocalDatabase } from './local-database.js'
 import { holdersOf, lineageKeyOf } from './placement.js'
+import { SharedLogs } from './shared-log/shared-logs.js'
+import { WakePolicy } from './shared-log/wake-policy.js'
 import { CommitSlots } from './writes/commit-slots.js'
 
 /** How long an unused {@link LocalDatabase} stays in memory if its replica is not running. This is longer than any request can last. */
@@ -34,6 +37,9 @@ export class LocalDatabases {
   readonly files: Pick<DatabaseComponents['reader'], 'isDamaged' | 'verify'>
   readonly sleepers: SleeperFiles
   readonly proofs: SleepProofs
+  readonly logs: SharedLogs
+  readonly wakes: WakePolicy
+  readonly #executor: Executor
   readonly #components: DatabaseComponents
   readonly #entries = new Map<string, Entry>()
   readonly #byPath = new Map<string, LocalDatabase>()
@@ -46,14 +52,29 @@ export class LocalDatabases {
     this.files = components.reader
     // Serving processes and live queries then come for a new lease, which mends the file.
     this.sleepers = new SleeperFiles(components, (path) => void this.#byPath.get(path)?.revoke())
-    this.proofs = new SleepProofs(components)
+    const logs = new SharedLogs({
+      ...components,
+      replicaOf: (name) => this.get(name),
+      onAppended: (name, { isFoldDue }) => {
+        this.#entries.get(name)?.database.changes.announce()
+        if (!isFoldDue) return
+        const { written, queue } = this.get(name)
+        written.foldBetween(queue)
+      },
+    })
+    const { reader, dialect, transfersDirectory: spillDirectory } = components
+    this.logs = logs
+    this.wakes = new WakePolicy({ ...components, logs })
+    this.#executor = new Executor({ views: reader.views, dialect, spillDirectory })
+    this.proofs = new SleepProofs({ ...components, logs })
     // For each commit that it leads, a machine also works on commits of other leaders.
     this.#commits = new CommitSlots(Math.ceil(availableParallelism() / 2), components.isMachineBusy)
     this.leases = components.createLeases({
       endReads: (name) => this.#entries.get(name)?.database.revoke(),
       onGrantRecalled: (name, terms) => this.get(name).leases.onGrantRecalled(terms),
       versionToGrant: (name) => {
-        const running = components.gates.isClosed(name) ? undefined : this.running(name)
+        if (components.gates.isClosed(name)) return this.#entries.get(name)?.database.written.versionToGrant()
+        const running = this.running(name)
         return running && this.get(name).leases.versionToGrant(running)
       },
     })
@@ -66,8 +87,9 @@ export class LocalDatabases {
     if (nowMs - this.#sweptAtMs > keptMs) this.#sweep(nowMs, keptMs)
     let entry = this.#entries.get(name)
     if (entry === undefined) {
-      const { leases, proofs, sleepers: files } = this
-      const shared = { notebook: this.#notebook, commits: this.#commits, leases, files, proofs }
+      const { leases, proofs, logs, wakes, sleepers: files } = this
+      const own = { notebook: this.#notebook, commits: this.#commits, executor: this.#executor }
+      const shared = { ...own, leases, files, proofs, logs, wakes }
       const database = new LocalDatabase(this.#components, name, shared)
       entry = { database, usedAtMs: nowMs, record: this.#components.coordinator.database(name) }
       this.#entries.set(name, entry)
@@ -126,6 +148,11 @@ export class LocalDatabases {
   /** Ends the leases on the SQLite file at `path`, and waits until no task uses the file. See {@link LocalDatabase.release}. */
   async release(path: string): Promise<void> {
     return this.#byPath.get(path)?.release()
+  }
+
+  /** Ends the tasks in which other programs use the sleeping file at `path`, and waits for them. Leases and reads go on. */
+  async endTasks(path: string): Promise<void> {
+    return this.#byPath.get(path)?.tasks.end()
   }
 
   #sweep(nowMs: number, keptMs: number): void {

@@ -54,7 +54,9 @@ beforeAll(async () => {
     }
     return view
   }
-  const reader = readerWithViews(() => true, { views: { open, pendingCheckpoint: () => undefined } })
+  const reader = readerWithViews(() => true, {
+    views: { ...readerWithViews(() => true).views, open, pendingCheckpoint: () => undefined },
+  })
   world = createWorld({
     replicas: { app_users: { ...rqlited.replica, client } },
     records: [recordOf('app_users')],

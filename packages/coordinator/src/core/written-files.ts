@@ -15,11 +15,17 @@ export interface WrittenFiles {
 /** The files of a node without shared logs. */
 export const UNWRITTEN: WrittenFiles = { endOf: (_name, stopped) => stopped, mayHold: () => true }
 
+/** The last result for each stored record. Callers tell by its identity that no delta has come. */
+const moved = new WeakMap<StopRecord, StopRecord>()
+
 /** The stop record of the replica's present run, moved to its last delta. A moved record has no checksum, and is never stored. */
 export const currentStop = (files: WrittenFiles, { name, run, stopped }: LocalReplica): StopRecord | undefined => {
   const end = stopped?.run === run ? files.endOf(name, stopped) : undefined
   if (stopped === undefined || end === undefined) return undefined
   if (end.lastIndex === stopped.lastIndex) return stopped
-  const { clusterId, voters } = stopped
-  return { clusterId, run, lastIndex: end.lastIndex, lastTerm: end.lastTerm, voters }
+  const [{ clusterId, voters }, { lastIndex, lastTerm }, known] = [stopped, end, moved.get(stopped)]
+  if (known?.lastIndex === lastIndex && known.lastTerm === lastTerm) return known
+  const record = { clusterId, run, lastIndex, lastTerm, voters }
+  moved.set(stopped, record)
+  return record
 }

@@ -15,6 +15,7 @@ export interface NodeMetrics {
   clientRequests(code: string, count: number): void
   rqlitedRequest(kind: (typeof RQLITED_KINDS)[number]): void
   traffic(kind: (typeof MESSAGE_KINDS)[number] | 'forwardedRequest', count: number): void
+  wakeByWrite(reason: string): void
   watchSync(totals: SyncTotals): CountSync
   watch(gauges: NodeGauges): void
 }
@@ -47,8 +48,14 @@ export const createNodeMetrics = (logTap: LogTap, nowMs: () => number = Date.now
     'dbcluster_requests_forwarded_total',
     'Requests with SQL that clients sent to this node, and for which another node returned the result',
   )
+  const wakes = counter(
+    'dbcluster_write_wakes_total',
+    'Writes that woke their database instead of using a shared log, by reason',
+    ['reason'],
+  )
   return {
     registry,
+    wakeByWrite: (reason) => wakes.inc({ reason }),
     clientRequests: (code, count) => clientRequests.inc({ code }, count),
     rqlitedRequest: (kind) => rqlitedRequests.inc({ kind }),
     traffic: (kind, count) => (kind === 'forwardedRequest' ? forwarded.inc(count) : messages.inc({ kind }, count)),

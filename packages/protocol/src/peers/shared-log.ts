@@ -9,6 +9,9 @@ const log = Type.String({ maxLength: 300 })
 /** Level 7. The libp2p protocol between the nodes of a shared log. Its packets get no response. */
 export const SHARED_LOG_PROTOCOL = '/dbcluster/shared-log/1'
 
+/** Level 7. A request has the id of a log. The writer responds with the number of its newest entry, read through Raft. */
+export const SHARED_LOG_END_PROTOCOL = '/dbcluster/shared-log-end/1'
+
 /** The most messages in one {@link SharedLogPacket}, and the most databases in one report. */
 export const SHARED_LOG_LIMITS = { packetMessages: 256, reportedLacks: 64 } as const
 

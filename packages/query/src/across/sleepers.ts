@@ -80,7 +80,7 @@ export class Sleepers {
   async handle(incoming: { from: string; payload: Uint8Array; signal: CancelSignal }): Promise<Uint8Array> {
     const request = this.#requests.check(decodeMessage(incoming.payload))
     if ('since' in request) return encodeMessage(await this.#readHere(request, incoming.signal))
-    if ('runs' in request) return encodeMessage(this.#proofs.vote(incoming.from, request))
+    if ('runs' in request) return encodeMessage(await this.#proofs.vote(incoming.from, request))
     return encodeMessage(request.names.map((name) => this.#node.coordinator.record(name)?.deleted === false))
   }
 

@@ -6,7 +6,6 @@ import {
   hasLifeEnded,
   isOfLife,
   LIMITS,
-  mayChange,
   needsLeader,
   toDbClusterError,
 } from '@dbcluster/protocol'
@@ -23,6 +22,7 @@ import {
   type Routing,
   reachedOf,
 } from '@dbcluster/replica'
+import { changesNothing, forwardedAs } from './forwarded-as.js'
 import { cannotPeek, isAsleepRefusal, isPeek } from './peek.js'
 import {
   deletedMeanwhile,
@@ -32,25 +32,24 @@ import {
   throwNoLeader,
   unavailable,
 } from './retry-policy.js'
+import { throughLog } from './through-log.js'
 import { passGate, Stay, wakeOrRead } from './waking.js'
 
 const REMEMBERED_LEADERS_MAX = 10_000
 /** Reads that leave nothing behind on a node, so that another node may take over. */
 const STATELESS: ReadonlySet<string> = new Set(['query', 'schema', 'batch', 'transaction'])
 
-type Components = Pick<DatabaseComponents, 'coordinator' | 'network' | 'gates' | 'countTraffic'>
+type Components = Pick<DatabaseComponents, 'coordinator' | 'network' | 'gates' | 'countTraffic' | 'sharedLog'>
 type Served = Omit<Routed, 'attempts'>
-
-const changesNothing = ({ readOnly, operation }: Route): boolean => readOnly || !mayChange(operation)
 
 /** Brings a request to a replica that may serve it: the one here, or the leader. Only the node that the client reached retries. */
 export class Router implements Routing {
-  readonly #components: Components
+  readonly #components: Components & { readonly databases: LocalDatabases }
   readonly #databases: LocalDatabases
   readonly #leaders = new LruMap<string>(REMEMBERED_LEADERS_MAX)
 
   constructor(components: Components, databases: LocalDatabases) {
-    this.#components = components
+    this.#components = { ...components, databases }
     this.#databases = databases
   }
 
@@ -81,7 +80,10 @@ export class Router implements Routing {
       try {
         let served: Served | undefined
         if (this.#components.gates.isClosed(name) && !this.#continuesTransaction(route)) {
-          const outcome = (await this.#whileAsleep(route, attempt)) ?? (await this.#wakeOrRead(route))
+          const outcome =
+            (await this.#whileAsleep(route, attempt)) ??
+            (await throughLog(this.#components, route, { attempt, beforeRun: () => this.#checkLife(route) })) ??
+            (await this.#wakeOrRead(route))
           if (typeof outcome === 'number') {
             wokeMs += outcome
             stay.begin()
@@ -132,11 +134,8 @@ export class Router implements Routing {
     if (served !== undefined) return served
     const endsAtSilence =
       follower === undefined && readOnly && STATELESS.has(operation.op) && holdersOf(record).length > 1
-    // Forward the current step instead of the original operation, because the commit of an open transaction is split into two requests.
-    const sent = operation.op === 'interact' ? operation : context.request.operation
-    // The other node would not know of an earlier attempt or a wake, and some bodies report them.
-    const raw = attempt === 1 && wokeMs === 0 ? context.request.raw : undefined
-    const options = { operation: sent, raw, readOnly: changesNothing(route), leadership, endsAtSilence }
+    const sent = forwardedAs(route, attempt === 1 && wokeMs === 0)
+    const options = { ...sent, readOnly: changesNothing(route), leadership, endsAtSilence }
     countTraffic('forward', 1)
     const { result, meta } = await forward(network, target, context, options)
     if (context.hops === 0) countTraffic('forwardedRequest', 1)

@@ -12,7 +12,7 @@ import type { PageLogs, SyncInit } from '../sync/page-logs.js'
 import type { Lag } from './lag.js'
 
 /** Everything that the query path works with. */
-export interface QueryComponents extends Omit<AdminComponents, 'createLeases'> {
+export interface QueryComponents extends Omit<AdminComponents, 'createLeases' | 'dialect'> {
   /** From `openLeaseMemory`. */
   readonly leaseMemory: LeaseMemory
   /** Counts the statements that clients send to this node. */

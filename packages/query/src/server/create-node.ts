@@ -20,15 +20,14 @@ export const createNode = (given: QueryComponents): QueryNode => {
     replicas: presentReplicas(given),
     planner: plannerOfNetwork(given),
     createLeases: nodeLeases(given),
+    dialect: dialectOfNetwork(given),
   }
-  const { network, gates } = components
+  const { network, gates, dialect } = components
   const databases = new LocalDatabases(components)
-  const dialect = dialectOfNetwork(components)
   const stamps = new Stamps()
   const node: QueryNode = {
     ...components,
     databases,
-    dialect,
     operations: new Operations(components, databases, dialect),
     router: new Router(components, databases),
     lag: new Lag(),

@@ -12,6 +12,9 @@ export const presentReplicas = ({ replicas, coordinator }: QueryComponents): Loc
   },
   file: (name) => replicas.file(name),
   readFile: (name, read) => replicas.readFile(name, read),
+  view: (name) => replicas.view(name),
   seeds: replicas.seeds,
+  sleepers: replicas.sleepers,
+  logs: replicas.logs,
   integrity: replicas.integrity,
 })

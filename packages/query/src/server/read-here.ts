@@ -22,9 +22,11 @@ export const readHere = (
   const isAsleep = gates.isClosed(name)
   const replica = isAsleep ? undefined : databases.running(name)
   if (!isAsleep && replica === undefined) return 'lease'
-  const { leases, sleeping } = databases.get(name)
+  const { leases, sleeping, written } = databases.get(name)
   if (replica !== undefined && !leases.standing.mayRead(replica.follows ? 'follower' : 'leader')) return 'lease'
-  const file = replica?.file ?? sleeping.fileNow(operation.consistency ?? 'weak')
+  const { consistency = 'weak' } = operation
+  const file =
+    replica?.file ?? sleeping.fileNow(consistency) ?? (consistency === 'weak' ? written.fileNow() : undefined)
   if (file === undefined) return 'asleep'
   if (damageError(record)) return 'damaged'
   checkLife(principal, (one) => coordinator.record(one))

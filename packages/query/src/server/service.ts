@@ -39,6 +39,7 @@ import { withPlainErrors } from './narrow-tokens.js'
 import { withDatabase } from './only-database.js'
 import { queryPlan, schemaNames } from './query-plan.js'
 import { RequestCodec } from './request-codec.js'
+import { createSharedLogService, type SharedLogService } from './shared-log-service.js'
 
 /** A message from a peer, and the signal that cancels it. */
 export interface IncomingRequest {
@@ -60,6 +61,7 @@ type Served = { -readonly [K in keyof Call]: Call[K] }
 /** The server of the client protocol, and of requests between nodes. A failed request gets a `ClientResponse` with its error. */
 export class QueryService {
   readonly leases: LeaseService
+  readonly sharedLogs: SharedLogService
   readonly live: LiveQueries
   readonly pageLogs: PageLogs
   readonly pageLogHandOver: PageLogHandOver
@@ -89,6 +91,7 @@ export class QueryService {
     refuseDamagedWakes(components)
     this.#processes = new ProcessLeases(this.#node, this.#admission)
     this.#codec = new RequestCodec(components.rawForms)
+    this.sharedLogs = createSharedLogService(components)
     this.leases = createLeaseService(this.#node, this.#processes)
   }
 

@@ -24,6 +24,7 @@ import type { HostedReplica, RemovedReplica } from '@dbcluster/rqlite'
 import { createSqlPlanner, type SqlPlannerInit } from '@dbcluster/sql'
 import { type QueryComponents, QueryService } from '../../src/index.js'
 import { nodeLeases } from '../../src/server/node-leases.js'
+import { dialectOfNetwork } from '../../src/server/planner-of-network.js'
 import { type LoggedLine, recordingLogger } from './logger.js'
 
 export const HERE = 'nodeHere'
@@ -148,6 +149,8 @@ export const readerWithViews = (
   views: {
     open: (init) => (hasViews() ? testReader().views.open(init) : UNSUPPORTED),
     pendingCheckpoint: (path) => testReader().views.pendingCheckpoint(path),
+    execute: (job, signal) => testReader().views.execute(job, signal),
+    checkpoint: (path, isRequired, run) => testReader().views.checkpoint(path, isRequired, run),
   },
   ...over,
 })
@@ -229,6 +232,9 @@ export const createWorld = (init: WorldInit = {}): World => {
     readFile: async (name, read) => read(init.replicas?.[name]?.file ?? '', new AbortController().signal),
     seeds: { bytes: async () => 0, progress: () => 0.5 },
     integrity: { copyAt: async () => undefined } as never,
+    sleepers: { position: async () => ({ refused: 'notAsleep' }), knownPosition: () => undefined } as never,
+    logs: {} as never,
+    view: async () => undefined,
   }
   const answer = async (request: CallerRequest): Promise<object> => {
     switch (request.kind) {
@@ -263,6 +269,8 @@ export const createWorld = (init: WorldInit = {}): World => {
     coordinator: {
       ask: answer as QueryComponents['coordinator']['ask'],
       database: usable,
+      ownSleep: () => undefined,
+      places: undefined,
       record: (name) => records.get(name),
       databases: (prefix, { after = '' } = {}) =>
         [...records.values()].filter(({ name }) => name > after && name.startsWith(prefix)),
@@ -330,6 +338,7 @@ export const createWorld = (init: WorldInit = {}): World => {
     sqliteVersion: undefined,
     rawForms: {} as never,
     countTraffic: ignore,
+    sharedLog: { mode: 'off', countWake: ignore },
     isMachineBusy: () => false,
     sync: { maxBytes: 0, retentionMs: 0, count: ignore },
     maxSizeBytes: 0,
@@ -359,6 +368,6 @@ export const createWorld = (init: WorldInit = {}): World => {
     if (response.ok) return response.result as T
     throw response.error
   }
-  const node = { ...components, createLeases: nodeLeases(components) }
+  const node = { ...components, createLeases: nodeLeases(components), dialect: dialectOfNetwork(components) }
   return { service, components, node, records, ensured, removed, lines, audited, ask, result }
 }

@@ -1,5 +1,7 @@
+import type { Deadline } from '@dbcluster/base'
 import type { ExecuteOptions, RqliteResult, RqliteStatement } from '@dbcluster/rqlite'
 import type { SentWrites } from '../entries/sent-writes.js'
+import type { ReplicaLeases } from '../leases/replica-leases.js'
 import type { RunningReplica } from '../leases/running-replica.js'
 
 /** How the statements of one entry are run. */
@@ -20,10 +22,20 @@ export interface WriteTarget {
   execute(statements: readonly RqliteStatement[], call: WriteCall): Promise<readonly RqliteResult[]>
 }
 
+/** A target with the writer's lease, which keeps other nodes from reading a file without the write. */
+export interface LeasedTarget extends WriteTarget {
+  /** Resolves when a write may be sent. */
+  beforeCommit(deadline: Deadline): Promise<void>
+  /** Resolves when a committed write may be acknowledged. @throws DbClusterError `OUTCOME_UNKNOWN` */
+  afterCommit(deadline: Deadline): Promise<void>
+}
+
 /** The rqlited of an awake replica. */
-export const rqlitedTarget = (replica: RunningReplica): WriteTarget => ({
+export const rqlitedTarget = (replica: RunningReplica, leases: ReplicaLeases): LeasedTarget => ({
   clusterId: replica.hosted.clusterId,
   proves: replica.hosted.proof !== undefined,
+  beforeCommit: (deadline) => leases.beforeCommit(replica, deadline),
+  afterCommit: (deadline) => leases.afterCommit(() => replica.presentRaft(), deadline),
   async execute(statements, call) {
     try {
       return await replica.client.execute(statements, call)

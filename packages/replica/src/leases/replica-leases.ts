@@ -4,7 +4,7 @@ import type { RaftView } from '@dbcluster/rqlite'
 import type { DatabaseComponents } from '../components.js'
 import { notLeader } from '../failures.js'
 import { holdersOf, lineageKeyOf, nodeOf, nodesOfVoters } from '../placement.js'
-import type { Terms } from './core/types.js'
+import type { Basis, Terms } from './core/types.js'
 import { DatabaseLease, type Leader, type Members } from './database-lease.js'
 import { FileVersions } from './file-versions.js'
 import { FollowPolicy } from './follow-policy.js'
@@ -12,6 +12,8 @@ import { GrantPolicy } from './grant-policy.js'
 import { IN_USE, type ReadLease } from './read-lease.js'
 import type { RunningReplica } from './running-replica.js'
 import type { StandingLeases } from './standing-leases.js'
+
+type Configuration = { readonly voters: readonly { readonly id: string }[] }
 
 type Components = Pick<DatabaseComponents, 'coordinator' | 'reader' | 'replicas'>
 
@@ -42,8 +44,8 @@ export class ReplicaLeases {
    */
   async awake(replica: RunningReplica, deadline: Deadline): Promise<ReadLease | undefined> {
     if (replica.follows) {
-      this.following.onReads(1)
-      return this.asFollower(replica)
+      const basis = this.asFollower(() => this.#follow(replica))
+      return basis && { role: 'follower', file: replica.file, term: replica.lastView?.raft.term ?? 0, ...basis }
     }
     let basis = this.standing.basis('leader')
     if (basis === undefined) {
@@ -60,14 +62,11 @@ export class ReplicaLeases {
     return replica.provenLease(deadline)
   }
 
-  /** Returns a follower's lease if its file has every write. Otherwise it requests one for later reads, if that pays. */
-  asFollower(replica: RunningReplica): ReadLease | undefined {
-    let basis = this.standing.basis('follower')
-    if (basis === undefined && this.#isInUse() && this.following.wantsLease) {
-      this.#follow(replica)
-      basis = this.standing.basis('follower')
-    }
-    return basis && { role: 'follower', file: replica.file, term: replica.lastView?.raft.term ?? 0, ...basis }
+  /** Counts a read, and returns the basis of a follower's lease if its file has every write. Otherwise it calls `request`, if a lease pays. */
+  asFollower(request: () => void): Basis | undefined {
+    this.following.onReads(1)
+    if (!this.standing.mayRead('follower') && this.#isInUse() && this.following.wantsLease) request()
+    return this.standing.basis('follower')
   }
 
   onGrantRecalled(terms: Terms): void {
@@ -121,9 +120,9 @@ export class ReplicaLeases {
   }
 
   /** Resolves when a committed write may be acknowledged. @throws DbClusterError `OUTCOME_UNKNOWN` */
-  async afterCommit(replica: RunningReplica, deadline: Deadline): Promise<void> {
+  async afterCommit(configuration: () => Promise<Configuration>, deadline: Deadline): Promise<void> {
     if (this.standing.leads) return
-    const members = async (): Promise<Members> => this.#membersOf(await replica.presentRaft())
+    const members = async (): Promise<Members> => this.#membersOf(await configuration())
     await deadline.wait(this.standing.afterCommit(members)).catch((cause: unknown) => {
       const why = toDbClusterError(cause).message
       throw new DbClusterError(
@@ -150,7 +149,7 @@ export class ReplicaLeases {
     this.#endedFor = configuration
   }
 
-  #membersOf({ voters }: { readonly voters: readonly { readonly id: string }[] }): Members {
+  #membersOf({ voters }: Configuration): Members {
     return { lineage: lineageKeyOf(this.#components.coordinator.database(this.#name)), voters: nodesOfVoters(voters) }
   }
 

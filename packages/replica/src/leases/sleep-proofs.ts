@@ -12,7 +12,10 @@ import type { DatabaseComponents } from '../components.js'
 /** A proof asks again long before this time, and still counts a late response. */
 const RESPONSE_WITHIN_MS = 2_500
 
-type Components = Pick<DatabaseComponents, 'coordinator' | 'network'>
+interface Components extends Pick<DatabaseComponents, 'coordinator' | 'network'> {
+  /** A replica with a pledge takes part only when it has all deltas that rest on it (rule S8 of shared logs). */
+  readonly logs: { readonly isUsed: boolean; makeCurrent(name: string): Promise<boolean> }
+}
 
 /** Connects the coordinator's proofs of sleep to the network. */
 export class SleepProofs {
@@ -37,13 +40,18 @@ export class SleepProofs {
    * Proves that a database sleeps, and that the local file has every write that was acknowledged before this call. Never rejects.
    * @returns the stop record of the local replica; undefined if the database is awake, or if too few nodes confirm its sleep in time
    */
-  prove(name: string, purpose: ProofPurpose = 'read'): Promise<StopRecord | undefined> {
+  async prove(name: string, purpose: ProofPurpose = 'read'): Promise<StopRecord | undefined> {
+    const { logs } = this.#components
+    if (logs.isUsed && !(await logs.makeCurrent(name))) return undefined
     return new Promise((resolve) => this.#prover.prove(name, purpose, resolve))
   }
 
   /** Answers the questions of another node. */
-  vote(from: string, { names, clusterIds, runs, lastTerms, lastIndexes }: SleepQuestions): readonly string[] {
+  async vote(from: string, questions: SleepQuestions): Promise<readonly string[]> {
+    const [{ names, clusterIds, runs, lastTerms, lastIndexes }, { logs }] = [questions, this.#components]
+    const current = logs.isUsed ? await Promise.all(names.map((name) => logs.makeCurrent(name))) : []
     return names.map((name, at) => {
+      if (current[at] === false) return ''
       const [clusterId = '', run = 0, lastTerm = 0, lastIndex = 0] = [
         clusterIds[at],
         runs[at],

@@ -55,39 +55,46 @@ export class SleepingReplica {
     const beganMs = monotonicMs()
     // The record is missing while the replica is still stopping. Then even a `none` read takes a proof, which waits for the stop.
     const isKnown = this.fileNow(consistency) !== undefined
-    const proven = isKnown ? this.#opened?.stopped : await (consistency === 'weak' ? this.#stand() : this.#prove())
-    const opened = proven && (this.#current() ?? (await this.open()))
+    const proven = isKnown ? this.#opened?.stopped : await (consistency === 'weak' ? this.#stand() : this.prove())
+    const opened = proven && (await this.current())
     if (proven === undefined || opened === undefined || !isSameStop(proven, opened.stopped)) return undefined
     const lasts = consistency === 'weak' ? (standing.basis('asleep') ?? { untilMs: beganMs }) : undefined
     return { role: 'asleep', term: proven.lastTerm, untilMs: beganMs + LEASE_MS, ...opened, ...lasts }
   }
 
-  #current(): StoppedFile | undefined {
-    return this.#opened && this.#components.files.isCurrent(this.#name, this.#opened) ? this.#opened : undefined
+  /** The file with all deltas so far. */
+  async current(): Promise<StoppedFile | undefined> {
+    return this.#current() ?? this.open()
   }
 
-  async #prove(): Promise<StopRecord | undefined> {
+  /** A proof of sleep. @returns the stop record that it has confirmed */
+  async prove(): Promise<StopRecord | undefined> {
     const proven = await this.#components.proofs.prove(this.#name)
     this.#proven = proven
     return proven
   }
 
+  membersOf({ voters }: StopRecord): Members {
+    return { lineage: lineageKeyOf(this.#components.coordinator.database(this.#name)), voters: nodesOfVoters(voters) }
+  }
+
+  #current(): StoppedFile | undefined {
+    this.#opened &&= this.#components.files.follow(this.#name, this.#opened)
+    return this.#opened
+  }
+
   async #stand(): Promise<StopRecord | undefined> {
     const nowMs = monotonicMs()
     this.#reads.record(nowMs)
-    if (!this.#reads.isBurst(nowMs)) return this.#prove()
+    if (!this.#reads.isBurst(nowMs)) return this.prove()
     this.wasInUse = true
     const prove = async (): Promise<(Members & { readonly stopped: StopRecord }) | undefined> => {
-      const stopped = await this.#prove()
-      return stopped && { stopped, ...this.#membersOf(stopped) }
+      const stopped = await this.prove()
+      return stopped && { stopped, ...this.membersOf(stopped) }
     }
     // A request for promises recalls those of a writer. So it goes first only if this very sleep has had a proof.
     const known = this.#current()?.stopped
-    const likely = known !== undefined && known === this.#proven ? this.#membersOf(known) : undefined
+    const likely = known !== undefined && known === this.#proven ? this.membersOf(known) : undefined
     return (await this.#components.standing.sleep(prove, likely))?.stopped
-  }
-
-  #membersOf({ voters }: StopRecord): Members {
-    return { lineage: lineageKeyOf(this.#components.coordinator.database(this.#name)), voters: nodesOfVoters(voters) }
   }
 }

@@ -4,6 +4,7 @@ import { isReplicaFault, type RqliteResult, type RqliteStatement } from '@dbclus
 import type { CheckedStatement } from '../check-statements.js'
 import { withExactRows } from '../entries/exact-rows.js'
 import type { Execution } from '../execution.js'
+import { mustWake } from '../executor/executor-target.js'
 import { readFailure, withoutIndex } from '../failures.js'
 import { describe, needsColumns, onSchemaCopy, SCHEMA_TEXTS } from '../reads/describe.js'
 import type { Reads, RowsOutcome } from '../reads/read.js'
@@ -75,6 +76,7 @@ const query = async (
 ): Promise<readonly RqliteResult[]> => {
   const timeoutMs = Math.max(1, Math.ceil(deadline.leftMs()))
   const options = { level: 'weak', forward: false, signal: deadline.signal, timeoutMs } as const
+  if (database.running === undefined && database.target !== undefined) throw mustWake('fault')
   const { client } = database.requireRunning()
   const { results } = await client.query(statements, options).catch((error: unknown) => {
     throw readFailure(error, deadline)

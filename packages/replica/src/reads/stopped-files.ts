@@ -4,7 +4,6 @@ import type { DatabaseRecord, JsonRows, RowsResult, StopRecord } from '@dbcluste
 import type { DatabaseComponents } from '../components.js'
 import { isSameStop, type SleeperFiles } from '../integrity.js'
 import { positionOf } from '../positions.js'
-import { mayHaveCommitsInLog } from '../upgrader.js'
 import type { ReadRequest } from './answer-read.js'
 import { type ReadSince, readLongWay } from './long-way.js'
 
@@ -62,7 +61,7 @@ export class StoppedFiles {
     const opened = await this.#files.open(name)
     if (opened === undefined) return 'damaged'
     const { stopped, file } = opened
-    if (!isSameStop(stopped, sleeper.stopped) || !this.#files.isCurrent(name, opened)) return 'woken'
+    if (!isSameStop(stopped, sleeper.stopped) || this.#files.follow(name, opened) !== opened) return 'woken'
     let version: number
     try {
       version = reader.applicationId(file)
@@ -91,12 +90,10 @@ export class StoppedFiles {
   }
 
   #readVersion({ record, stopped }: Sleeper): number | undefined {
-    const { replicas, reader } = this.#components
-    const path = replicas.file(record.name)
+    // Without a checksum, the newest header may be in a write-ahead log.
+    if (stopped.checksum === undefined) return undefined
     try {
-      const version = mayHaveCommitsInLog(stopped)
-        ? reader.applicationId({ path, run: `asleep in ${stopped.run}` })
-        : versionInHeader(path)
+      const version = versionInHeader(this.#components.replicas.file(record.name))
       this.#versions.set(stopped, version)
       return version
     } catch {

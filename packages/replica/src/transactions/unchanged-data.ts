@@ -33,7 +33,9 @@ export class UnchangedData {
     const { effects, openWrites, unknownAtMs } = this.#database.changes
     if (effects !== this.#effects || openWrites > 0 || monotonicMs() - unknownAtMs < LATE_WRITE_MS) return false
     // Check that the rqlited process and the Raft term are unchanged. After a restart or an election, the counters above may have missed a write.
-    const replica = this.#database.requireRunning()
+    const replica = this.#database.running
+    // Nothing shows whether another node has written to a sleeper meanwhile.
+    if (replica === undefined) return false
     const { term } = await execution.deadline.wait(replica.presentRaft())
     if (replica.hosted.incarnation !== this.#leader?.incarnation || term !== this.#leader.term) return false
     return (await readForWrite(execution, { sql: SIDE_EFFECTS, params: [] })).rows.length === 0

@@ -131,10 +131,12 @@ export class AppProcess {
   }
 }
 
-/** Nothing that would configure the app behind the test's back. */
+/** Nothing that would configure the app behind the test's back. `DBCLUSTER_SHARED_LOG=always` runs any suite with writes that wake nothing. */
 const passedOn = (): NodeJS.ProcessEnv => {
-  const { PATH, HOME, TMPDIR, LANG } = process.env
+  const { PATH, HOME, TMPDIR, LANG, DBCLUSTER_SHARED_LOG } = process.env
   return Object.fromEntries(
-    Object.entries({ PATH, HOME, TMPDIR, LANG, NODE_ENV: 'test' }).filter(([, value]) => value !== undefined),
+    Object.entries({ PATH, HOME, TMPDIR, LANG, DBCLUSTER_SHARED_LOG, NODE_ENV: 'test' }).filter(
+      ([, value]) => value !== undefined,
+    ),
   )
 }
