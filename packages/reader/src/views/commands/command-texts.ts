@@ -1,5 +1,5 @@
 import { LruMap } from '@dbcluster/base'
-import type { SqlArgument, SqlValue } from '@dbcluster/protocol'
+import { isWhole, type SqlArgument, type SqlValue } from '@dbcluster/protocol'
 import { DONE, OK, type Pointer, ROW } from '../../wasm/c-api.js'
 import type { SqliteInstance } from '../../wasm/instance.js'
 import { bindArguments, type Compiled, compile } from '../../wasm/statements.js'
@@ -156,7 +156,7 @@ const asBound = (value: SqlArgument): SqlArgument =>
 /** The type that rqlite takes from the first row. */
 const typeOf = (value: SqlValue, isWholeReal: boolean): string => {
   if (value === null) return ''
-  if (typeof value === 'number') return isWholeReal || !Number.isSafeInteger(value) ? 'real' : 'integer'
+  if (typeof value === 'number') return isWholeReal || !isWhole(value) ? 'real' : 'integer'
   return typeof value === 'bigint' ? 'integer' : 'text'
 }
 
