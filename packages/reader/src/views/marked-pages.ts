@@ -2,7 +2,7 @@ import { DATABASE_HEADER, type PageSums } from '@dbcluster/base'
 import { FilePages, type LogState } from '../file-pages.js'
 import { isDamage } from '../read-failure.js'
 import { isSleeping, type SleepingFile } from '../sleeping-files.js'
-import type { ViewSource } from './types.js'
+import type { DatabaseFile } from '../types.js'
 import { ViewFailure } from './view-failure.js'
 
 /** One committed state of a database. Any process can open its pages, until a checkpoint overwrites them. */
@@ -31,7 +31,7 @@ export class MarkedPages {
    * @param mark @default the present state, or that of the sleeper
    * @throws ViewFailure `moved`, `outdated`, `damaged`
    */
-  constructor({ path, file }: Pick<ViewSource, 'path' | 'file'>, sumsOf: SumsOf, mark?: Mark) {
+  constructor({ path, file }: { readonly path: string; readonly file?: DatabaseFile }, sumsOf: SumsOf, mark?: Mark) {
     const sleeper = file !== undefined && isSleeping(file) ? file : undefined
     try {
       this.pages = sleeper === undefined ? new FilePages(path, true) : openSleeper(sleeper, sumsOf)
@@ -75,7 +75,7 @@ export class MarkedPages {
    * @param file it must have the same checksum as at the start, or none
    * @throws ViewFailure `moved`, `damaged`
    */
-  moveOn(file: ViewSource['file']): void {
+  moveOn(file: DatabaseFile | undefined): void {
     if (file !== undefined && isSleeping(file)) this.#showSleeper(file)
     else this.#moveToPresent()
   }

@@ -1,6 +1,6 @@
 import { settingsOf } from '@dbcluster/metadata'
 import { isSharedLog } from '@dbcluster/protocol'
-import { isEnding } from '../network/consensus/end-state.js'
+import { isEnding } from '../network/consensus/acceptor-memory.js'
 import { wantsPlace } from './place-claim.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { isAdmitted } from './replica.js'

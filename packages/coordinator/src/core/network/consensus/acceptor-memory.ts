@@ -86,3 +86,9 @@ export const laterVote = (a: Accepted | undefined, b: Accepted | undefined): Acc
   const sameCluster = later.decree.clusterId === earlier.decree.clusterId
   return sameCluster && earlier.established ? { ...later, established: true } : later
 }
+
+/** Whether an acceptor has stored the end of a generation, or has taken part in a vote on it whose outcome it does not know. */
+export const isEnding = (entry: AcceptorEntry | undefined, generation: number): boolean => {
+  const memory = memoryOf(entry, generation)
+  return memory?.deleted === true || memory?.ending?.settled === false
+}

@@ -1,14 +1,7 @@
-import { type AcceptorEntry, type AcceptorMemory, compareBallots, type NodeMessageOf } from '@dbcluster/protocol'
-import { memoryOf } from './acceptor-memory.js'
+import { type AcceptorMemory, compareBallots, type NodeMessageOf } from '@dbcluster/protocol'
 
 /** What an acceptor has promised and accepted on whether a generation ends. */
 export type EndState = NonNullable<AcceptorMemory['ending']>
-
-/** Whether an acceptor has stored the end of a generation, or has taken part in a vote on it whose outcome it does not know. */
-export const isEnding = (entry: AcceptorEntry | undefined, generation: number): boolean => {
-  const memory = memoryOf(entry, generation)
-  return memory?.deleted === true || memory?.ending?.settled === false
-}
 
 /** The state after a proposal. A lower ballot and a repeated request for a promise return the same state. */
 export const endStateAfter = (
