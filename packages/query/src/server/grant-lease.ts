@@ -112,6 +112,8 @@ export class ProcessLeases {
     const present = coordinator.database(name)
     if (lease === undefined || present?.decree.clusterId !== record.decree.clusterId) return undefined
     const { file, term, epochs, role, untilMs } = lease
+    // A sleeper's file names one state, and the writer's own writes revoke nothing. So its node reads for the process.
+    if (role === 'leader' && file.checksum !== undefined) return undefined
     return {
       // The file of a follower or sleeping replica cannot change under a standing lease, because any write revokes it first.
       file: epochs !== undefined && role !== 'leader' ? { ...file, isFixed: true } : file,

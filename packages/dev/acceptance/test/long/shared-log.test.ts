@@ -76,6 +76,16 @@ test('a follower that reads from its own file loses its lease before the next wr
   await expectAsleep('plain')
 })
 
+test('a serving process that reads often sees the next write', async () => {
+  await makeSleeper('served')
+  for (const n of upTo(3)) {
+    await insert(0, 'served', n)
+    for (const node of NODES)
+      for (const _ of upTo(5)) expect(await rowsByHttp(cluster, node, 'served', 'weak')).toEqual(upTo(n))
+  }
+  await expectAsleep('served')
+})
+
 test('a wake has all writes on all replicas, and the next sleep takes more', async () => {
   await expectOnAllReplicas('plain', upTo(12))
   await insert(2, 'plain', 13)
