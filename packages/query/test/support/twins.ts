@@ -234,16 +234,13 @@ const visible = (answer: Answer, statements: readonly RqliteStatement[], { write
   const results = answer.map(({ columns, types, rows, error }, at) =>
     [COUNTS, VOLATILE].some((pattern) => pattern.test(statements[at]?.sql ?? ''))
       ? { columns, error }
-      : { columns, types, rows: rows.map((row) => row.map(exact(types))), error },
+      : { columns, types, rows: rows.map((row) => row.map(exact)), error },
   )
   return [...results, ...(writes?.outcomes(answer) ?? [])].map(show)
 }
 
 /** JSON does not show whether a large number is a REAL. The node knows that, because it requests each INTEGER as a text. */
-const exact =
-  (types: readonly string[]) =>
-  (value: unknown, at: number): unknown =>
-    typeof value === 'bigint' && types[at] !== 'integer' ? Number(value) : value
+const exact = (value: unknown): unknown => (typeof value === 'bigint' ? Number(value) : value)
 
 const show = (value: unknown): string =>
   JSON.stringify(value, function (this: Record<string, unknown>, key, shown: unknown) {
