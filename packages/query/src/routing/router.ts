@@ -39,7 +39,10 @@ const REMEMBERED_LEADERS_MAX = 10_000
 /** Reads that leave nothing behind on a node, so that another node may take over. */
 const STATELESS: ReadonlySet<string> = new Set(['query', 'schema', 'batch', 'transaction'])
 
-type Components = Pick<DatabaseComponents, 'coordinator' | 'network' | 'gates' | 'countTraffic' | 'sharedLog'>
+type Components = Pick<
+  DatabaseComponents,
+  'coordinator' | 'network' | 'gates' | 'countTraffic' | 'sharedLog' | 'logger'
+>
 type Served = Omit<Routed, 'attempts'>
 
 /** Brings a request to a replica that may serve it: the one here, or the leader. Only the node that the client reached retries. */

@@ -9,7 +9,10 @@ import {
 } from '@dbcluster/replica'
 import { changesNothing, forwardedAs } from './forwarded-as.js'
 
-type Components = Pick<DatabaseComponents, 'coordinator' | 'network' | 'gates' | 'countTraffic' | 'sharedLog'>
+type Components = Pick<
+  DatabaseComponents,
+  'coordinator' | 'network' | 'gates' | 'countTraffic' | 'sharedLog' | 'logger'
+>
 
 /**
  * Serves a request for a sleeping database at the writer of its shared log.
@@ -26,10 +29,10 @@ export const throughLog = async (
   const { record, operation, context, deadline, readOnly, local } = route
   const { stopped } = coordinator.ownReplica(record.name)
   if (stopped === undefined || sharedLog.mode === 'off') return undefined
-  // A read comes here when the local file may lack a write. Only another node can then do better than a wake.
+  // A read comes here when the local file may lack a write, or is being folded. It is no reason for a log.
   const isRead = readOnly && operation.op !== 'interact'
   const writer = isRead ? databases.wakes.writerOf(stopped) : await databases.wakes.chooseWriter(stopped, deadline)
-  if (writer === undefined || (isRead && writer === network.peerId)) return undefined
+  if (writer === undefined) return undefined
   if (writer !== network.peerId) {
     if (context.hops >= LIMITS.forwardHops) throw notLeader(record.name)
     node.countTraffic('forward', 1)
@@ -38,14 +41,16 @@ export const throughLog = async (
     if (context.hops === 0) node.countTraffic('forwardedRequest', 1)
     return { result, servedBy: meta.servedBy, wokeMs: meta.wokeMs ?? 0 }
   }
+  if (isRead && !databases.get(record.name).written.isInUse) return undefined
   beforeRun()
   const leave = gates.enterAsleep(record.name, operation.op)
   try {
     return { result: await local.run(route), servedBy: writer, wokeMs: 0 }
   } catch (thrown) {
-    const declined = toDbClusterError(thrown).details?.declined
+    const { declined, detail } = toDbClusterError(thrown).details ?? {}
     if (typeof declined !== 'string') throw thrown
     sharedLog.countWake(declined)
+    node.logger.debug('A request wakes its database', { database: record.name, declined, detail })
     return undefined
   } finally {
     leave()

@@ -27,7 +27,7 @@ export const executorTarget = (executor: Pick<Executor, 'run'>, sleeper: Written
   async execute(statements, call) {
     const executed = await sleeper.commit(async (database) => {
       const outcome = await executor.run(database, statements, call)
-      if ('declined' in outcome) throw mustWake(outcome.declined)
+      if ('declined' in outcome) throw mustWake(outcome.declined, outcome.detail)
       return outcome
     })
     if ('error' in executed) throw executed.error
@@ -36,8 +36,8 @@ export const executorTarget = (executor: Pick<Executor, 'run'>, sleeper: Written
 })
 
 /** The error for a request that a sleeper cannot serve. The router wakes the database, and repeats the request. */
-export const mustWake = (declined: WakeReason): DbClusterError =>
+export const mustWake = (declined: WakeReason, detail?: string): DbClusterError =>
   new DbClusterError('DATABASE_UNAVAILABLE', 'the database must wake for this write', {
     hint: 'nothing was applied: send it again',
-    details: { outcome: 'notApplied', declined },
+    details: { outcome: 'notApplied', declined, detail },
   })

@@ -90,21 +90,14 @@ export class WrittenReplica {
    * @throws DbClusterError `DATABASE_UNAVAILABLE`, with `details.declined` if the database has to wake; `TIMEOUT`, `CANCELLED`
    */
   async lease(consistency: Consistency, deadline: Deadline): Promise<ReadLease | undefined> {
-    const { leases, network, sleeping } = this.#components
+    const { leases, logs, network, sleeping } = this.#components
     const [{ writer }, { standing }] = [this, leases]
     if (writer === undefined) return undefined
-    const role = writer === network.peerId ? 'leader' : 'follower'
-    const untilMs = monotonicMs()
-    if (role === 'follower') {
-      if (consistency !== 'weak') return undefined
-      await sleeping.current()
-      leases.asFollower(() => standing.follow(writer, this.#members(), () => this.#version()))
-    } else if (consistency !== 'weak') await deadline.wait(this.#leader.prove())
-    else if (!standing.leads) await deadline.wait(standing.lead(this.#leader))
-    const opened = await sleeping.current()
-    const basis = consistency === 'weak' ? standing.basis(role) : { untilMs }
-    if (opened === undefined || basis === undefined || this.#components.logs.isBehind(this.#name)) return undefined
-    return { role, file: opened.file, term: opened.stopped.lastTerm, ...basis }
+    if (writer === network.peerId) return this.#leaderLease(consistency, deadline)
+    const opened = consistency === 'weak' && !logs.isBehind(this.#name) ? await sleeping.current() : undefined
+    const basis = opened && leases.asFollower(() => standing.follow(writer, this.#members(), () => this.#version()))
+    const file = sleeping.fileNow('none')
+    return basis && file && { role: 'follower', file, term: this.#stopped().lastTerm, ...basis }
   }
 
   /** The data version that a follower's file must have for a lease. Undefined if this node grants none now. */
@@ -145,6 +138,21 @@ export class WrittenReplica {
         if (proven === undefined) throw mustWake('replicas')
         return sleeping.membersOf(proven).voters
       }),
+  }
+
+  async #leaderLease(consistency: Consistency, deadline: Deadline): Promise<ReadLease> {
+    const { leases, logs, sleeping } = this.#components
+    const untilMs = monotonicMs()
+    if (consistency !== 'weak') await deadline.wait(this.#leader.prove())
+    // A fold ends the lease, and replaces the file.
+    for (;;) {
+      deadline.check()
+      if (consistency === 'weak' && !leases.standing.leads) await deadline.wait(leases.standing.lead(this.#leader))
+      const opened = await sleeping.current()
+      if (opened === undefined || logs.isBehind(this.#name)) throw mustWake('replicas')
+      const basis = consistency === 'weak' ? leases.standing.basis('leader') : { untilMs }
+      if (basis !== undefined) return { role: 'leader', file: opened.file, term: opened.stopped.lastTerm, ...basis }
+    }
   }
 
   #members(): ReturnType<SleepingReplica['membersOf']> {

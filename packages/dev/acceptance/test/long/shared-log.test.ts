@@ -123,7 +123,7 @@ test('the WAL is folded while writes go on', async () => {
   const filled = (n: number) => execute(n % 3, 'folded', `INSERT INTO rows VALUES (${n}, zeroblob(100000))`)
   await Promise.all(
     [0, 1].map(async (lane) => {
-      for (const n of upTo(30)) if (n % 2 === lane) await filled(n)
+      for (const n of upTo(60)) if (n % 2 === lane) await filled(n)
     }),
   )
   for (const { dataDir } of cluster.nodes) {
@@ -131,7 +131,7 @@ test('the WAL is folded while writes go on', async () => {
     await eventually('the file has grown', async () => existsSync(file) && statSync(file).size > 1_000_000)
   }
   await expectAsleep('folded')
-  await expectOnAllReplicas('folded', upTo(30))
+  await expectOnAllReplicas('folded', upTo(60))
 })
 
 test('writes go on without the node of the writer, which catches up when it returns', async () => {
