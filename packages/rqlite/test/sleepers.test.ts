@@ -146,9 +146,7 @@ test('a refused delta has its reason, and leaves nothing behind', async () => {
   for (const pages of [0, 1, 1e6])
     expect(await refusalOf({ ...next, changes: { ...next.changes, pages } })).toBe('otherBytes')
   expect(await host.sleepers.append('app_other', next)).toEqual({ refused: 'notAsleep' })
-  await host.sleepers.close(NAME, from)
-  expect(await refusalOf(next)).toBe('closed')
-  expect([readFileSync(files().wal).equals(wal), await position()]).toEqual([true, { ...from, isClosed: true }])
+  expect([readFileSync(files().wal).equals(wal), await position()]).toEqual([true, from])
 })
 
 test('below level 7, a sleeper takes no delta, and its stop record has no new field', async () => {
@@ -216,7 +214,10 @@ test('large commands are kept in several files, and a damaged one is a gap', asy
 })
 
 test('the store keeps its positions when it writes its journal again', async () => {
-  const [store, position] = [new PositionStore(dataDir), { recovery: 0, run: 1, closed: ['one'] }]
+  const [store, position] = [
+    new PositionStore(dataDir),
+    { recovery: 0, run: 1, last: { raftId: 'one', term: 2, index: 3 } },
+  ]
   const many = (value?: typeof position) => new Map(Array.from({ length: 600 }, (_, at) => [`${at}`, value]))
   for (const changes of [new Map([['kept', position]]), many(position), many(), new Map([['last', position]])])
     await store.commit(changes)
@@ -276,21 +277,40 @@ describe('a sleeper with a synced WAL', () => {
     expect(removed.map(({ position }) => position?.index)).toEqual(kind === 'rows' ? [] : [6])
   })
 
-  test('is reported, and the caller learns of the loss, when the store is damaged', async () => {
-    writeFileSync(store('head.json'), '')
-    restart()
-    expect([host.sleepers.stored(), await host.stopRecord(NAME)]).toEqual([
-      { state: undefined, isLost: true },
-      undefined,
-    ])
-  })
+  test.each<[string, () => void]>([
+    ['damaged', () => writeFileSync(store('head.json'), '')],
+    ['deleted', () => rmSync(store(), { recursive: true })],
+    ['an older copy', () => setBack('sleepers')],
+  ])(
+    'is reported, and the caller learns of the loss until it stores a state, when the store is %s',
+    async (_, harm) => {
+      harm()
+      restart()
+      expect([host.sleepers.stored(), await host.stopRecord(NAME)]).toEqual([{ state: 2, isLost: true }, undefined])
+      await host.newReplicas.write(loneReplica('app_other', 'd'.repeat(32)))
+      const other = new Writer(host.file('app_other'), top)
+      await host.sleepers.append(
+        'app_other',
+        other.delta(await positionOf(host.sleepers.position('app_other')), CREATE),
+      )
+      await host.sleepers.sync()
+      restart()
+      expect(host.sleepers.stored()).toEqual({ state: 2, isLost: true })
+      await host.sleepers.sync(3)
+      restart()
+      expect(host.sleepers.stored()).toEqual({ state: 3, isLost: false })
+    },
+  )
 
-  test('takes no part if the store has lost its close', async () => {
-    await host.sleepers.close(NAME, await positionOf(host.sleepers.fold(NAME)))
-    await host.sleepers.sync()
-    setBack('sleepers')
+  test('gives a lost store its position again, if it is folded', async () => {
+    await host.sleepers.fold(NAME)
+    rmSync(store(), { recursive: true })
     restart()
-    expect(await host.sleepers.position(NAME)).toMatchObject({ refused: 'damage' })
+    await position()
+    await host.sleepers.sync(3)
+    restart()
+    const created = { clusterId, run: 0, lastIndex: 1, lastTerm: 1, voters: [] }
+    expect(host.sleepers.endOf(NAME, created)).toEqual({ lastIndex: 6, lastTerm: 2 })
   })
 
   test('counts as damaged if its WAL is gone at the next sync', async () => {

@@ -1,4 +1,5 @@
 import type { LogEntry, LogRead } from '@dbcluster/protocol'
+import type { StoredReader } from './stored-commands.js'
 
 /** Which part of a log to read. */
 export interface LogRange {
@@ -61,6 +62,8 @@ export interface ReplicaLogs {
    * @throws Error when the log is damaged; the reason of the signal
    */
   read(name: string, range: LogRange): Promise<ReplicaLogRead | undefined>
+  /** Reads all that a replica has stored, committed or not. It needs no leader. @throws Error if its files are damaged or busy */
+  readStored(name: string, reader: StoredReader): Promise<void>
   /** While this stays the same, a read of an awake replica finds nothing new. Undefined unless the replica is idle. */
   idleStamp(name: string): string | undefined
   /**

@@ -1,28 +1,29 @@
 import { join } from 'node:path'
 import { isUnreadable, LruMap } from '@dbcluster/base'
 import type { StopRecord } from '@dbcluster/protocol'
+import type { LogPosition } from '../history/state-at.js'
 import type { StopFile } from '../integrity/stop-file.js'
 import type { Damage } from '../integrity/verified.js'
 import { readWalUpTo } from '../internals/delta-wal.js'
 import { beginLog } from '../internals/first-snapshot.js'
 import { replicaFiles } from '../internals/replica-files.js'
-import type { Delta, SleeperOutcome, SleeperPosition, SleepKey, StoredState } from '../sleeper/deltas.js'
+import type { Delta, FileOffer, SleeperOutcome, SleeperPosition, SleeperState, StoredState } from '../sleeper/deltas.js'
 import { removeWal } from '../sleeper/fold.js'
 import {
+  isSameSleep,
   type OpenSleeper,
   openSleeper,
   refusalOf,
-  storedOf,
   walBytesOf,
-  withClose,
   withDelta,
 } from '../sleeper/open-sleeper.js'
 import { Positions } from '../sleeper/positions.js'
 import { isUnwritten, LOST_DELTAS } from '../sleeper/settle.js'
 import { presentRecord, WrittenFiles, type WrittenFilesComponents } from '../sleeper/written-files.js'
+import { NewerFiles } from './newer-files.js'
 import type { RoomWatch } from './room-watch.js'
 import type { CopiedVoters } from './sleeper-copies.js'
-import type { Sleepers } from './sleepers.js'
+import type { NewerFile, Sleepers } from './sleepers.js'
 import { writeCopiedVoters } from './start/copied-voters.js'
 import { recoveryOnDisk } from './start/lineage.js'
 import type { TaskQueues } from './task-queues.js'
@@ -48,6 +49,7 @@ export class HostedSleepers implements Sleepers {
   readonly files: WrittenFiles
   readonly #components: Components
   readonly #positions: Positions
+  readonly #newer: NewerFiles
   readonly #open = new LruMap<OpenSleeper>(OPEN_MAX.sleepers, {
     size: { max: OPEN_MAX.pages, of: ({ index }) => index?.newest.size ?? 0 },
   })
@@ -61,6 +63,7 @@ export class HostedSleepers implements Sleepers {
       recoveryOf: recoveryOnDisk,
       onChange: (name) => this.#open.delete(name),
     })
+    this.#newer = new NewerFiles(components.dataDir, this.files)
   }
 
   async position(name: string): Promise<SleeperOutcome> {
@@ -84,16 +87,36 @@ export class HostedSleepers implements Sleepers {
     return this.#inTurn(name, (sleeper) => this.#append(sleeper, delta))
   }
 
-  close(name: string, of: SleepKey): Promise<SleeperOutcome> {
-    return this.#inTurn(name, async (sleeper) => {
-      const closed = withClose(sleeper, of)
-      if (closed === undefined) return { refused: 'otherState' }
-      const [now, before] = [storedOf(closed), this.#positions.get(closed.clusterId)]
-      // The last delta stays also after its fold, because it exposes an older copy of the directory.
-      const isSameSleep = before?.recovery === now.recovery && before.run === now.run
-      this.#positions.set(closed, { ...now, last: isSameSleep ? before.last : undefined })
-      return closed
+  foldedAt(name: string): Promise<LogPosition | undefined> {
+    return this.#newer.foldedAt(name)
+  }
+
+  offer(name: string, to: SleeperState): Promise<FileOffer | Damage | undefined> {
+    return this.#components.tasks.queue(name, async () => {
+      const sleeper = this.#open.get(name) ?? (await this.#load(name))
+      if (!('refused' in sleeper)) return this.#newer.offerAsleep(sleeper, to)
+      return sleeper.refused === 'damage' ? sleeper.damage : this.#newer.offerStarted(name, to)
     })
+  }
+
+  readOffer(id: string, offset: number): Promise<Uint8Array> {
+    return this.#newer.offers.read(id, offset)
+  }
+
+  async takeNewer(name: string, { of, offer, fetchPiece }: NewerFile): Promise<SleeperOutcome> {
+    const [{ term, index }, { room }] = [offer, this.#components]
+    room.start()
+    if (room.short) return { refused: 'noRoom' }
+    return this.#newer.withFetched(offer, fetchPiece, (path) =>
+      this.#inTurn(name, async ({ position }) => {
+        if (!isSameSleep(position, of)) return { refused: 'otherState' }
+        if (index <= position.lastIndex) return { refused: 'passed' }
+        if (term < position.lastTerm) return { refused: 'otherState' }
+        if (!position.takesDeltas) return { refused: 'unfit' }
+        const damage = (await this.files.fold(name)) ?? (await this.files.advance(name, { path, term, index }))
+        return damage === undefined ? this.#load(name) : this.#damaged(name, damage)
+      }),
+    )
   }
 
   takeVoters(name: string, copied: CopiedVoters): Promise<SleeperOutcome> {
@@ -203,7 +226,10 @@ export class HostedSleepers implements Sleepers {
     if (last === undefined) await endTasks(replicaFiles(directory).database).then(() => removeWal(directory))
     try {
       const after = withDelta({ ...sleeper, index }, delta, { storeId, keepsCommands: holdsLogs })
-      if (after !== undefined) this.#positions.set(after, storedOf(after), last === undefined ? 'file' : 'frames')
+      if (after?.last === undefined) return undefined
+      const { pageBytes: _, ...stored } = after.last
+      const { recovery, run } = after.position
+      this.#positions.set(after, { recovery, run, last: stored }, last === undefined ? 'file' : 'frames')
       return after
     } catch (error) {
       if (isUnreadable(error)) return undefined

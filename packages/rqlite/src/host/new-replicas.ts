@@ -7,6 +7,7 @@ import type { NewReplicas, ReplicaHostComponents, ReplicaHostInit } from './repl
 import { noRoom, type RoomWatch } from './room-watch.js'
 import type { Seeds } from './seeds/seeds.js'
 import { writeReplica } from './seeds/write-replica.js'
+import type { Sleepers } from './sleepers.js'
 import { replicaSpecOf } from './start/replica-spec-of.js'
 import { makeRoom, type Owner } from './take-name.js'
 import type { TaskQueues } from './task-queues.js'
@@ -17,6 +18,7 @@ interface Components extends Pick<ReplicaHostComponents, 'security' | 'fetchFile
   readonly seeds: Seeds
   readonly integrity: HostedIntegrity
   readonly written: WrittenFiles
+  readonly sleepers: Pick<Sleepers, 'position'>
   /** Ends what runs under a name. */
   readonly stop: (name: string) => Promise<void>
   readonly takeName: (name: string, owner: Owner) => Promise<void>
@@ -25,9 +27,10 @@ interface Components extends Pick<ReplicaHostComponents, 'security' | 'fetchFile
 /** The part of a host that makes replicas without a process. */
 export const createNewReplicas = (
   { dataDir, timing, dateMs, raftListenHost }: ReplicaHostInit,
-  { tasks, room, seeds, security, stop, takeName, fetchFile, integrity, written, beforeLeavingSleep }: Components,
+  components: Components,
 ): NewReplicas => {
-  const copies = new ReplicaCopies(dataDir, { tasks, fetchFile, stop, dateMs, integrity, written, beforeLeavingSleep })
+  const { tasks, room, seeds, security, stop, takeName } = components
+  const copies = new ReplicaCopies(dataDir, { ...components, dateMs })
   return {
     copies,
     write: (replica) =>

@@ -110,7 +110,7 @@ export class ProcessReplicaHost implements ReplicaHost {
     if (this.#isStopping) return
     const [{ name }, tasks] = [request, this.#tasks]
     const start = (superseded: AbortSignal): Promise<void> => this.#starter.start(request, listener, superseded)
-    const released = this.#components.beforeLeavingSleep?.(name)
+    const released = this.#components.beforeLeavingSleep?.(name, request.start.kind === 'recover')
     const started = released === undefined ? tasks.take(name, start) : tasks.takeAfter(name, released, start)
     started.catch(tellFailure(listener))
   }
@@ -145,7 +145,7 @@ export class ProcessReplicaHost implements ReplicaHost {
       const member = await readMember(directory).catch(() => undefined)
       await this.#stop(name)
       const kept = await setAside(this.#init, name, replaced === true ? { replaced } : last)
-      if (member !== undefined) files.forget(name, member.clusterId, 'all')
+      if (member !== undefined) files.forget(name, member.clusterId)
       await this.#forget(name)
       // A newcomer replaces any local replica of its name. Usually there is none.
       this.#components.logger[kept ? 'info' : 'debug']('Replica removed', { database: name, reason, kept_at: kept })

@@ -61,7 +61,7 @@ export interface ReplicaHostComponents {
    * Takes back what a sleeper has pledged to a shared log, before it starts or is checked for a copy. It may take deltas meanwhile.
    * Its result is undefined if there is nothing to wait for, and rejects if the replica must stay asleep. @default it has no pledges
    */
-  readonly beforeLeavingSleep?: (name: string) => Promise<void> | undefined
+  readonly beforeLeavingSleep?: (name: string, isRecovery?: boolean) => Promise<void> | undefined
   /** Fits snapshots between the private views of a file. @default there are none */
   readonly betweenViews?: BetweenViews
   /** Each change of voters follows a `proveVoters`. That waits for this function, and fails with it. */

@@ -1,4 +1,5 @@
 /** The WAL of a sleeping replica. Each delta is one commit, whose note has its log entry. */
+import { randomBytes } from 'node:crypto'
 import { closeSync, openSync, readSync } from 'node:fs'
 import { type FrameIndex, indexFrames, isUnreadable, readOwnWal, walBytes } from '@dbcluster/base'
 import { decode, encode } from '@msgpack/msgpack'
@@ -22,6 +23,9 @@ export interface DeltaNote {
 }
 
 export const encodeNote = (note: DeltaNote): Uint8Array => encode(note, { ignoreUndefined: true })
+
+/** The salts of a new WAL. */
+export const newSalts = (storeId: string): string => `${storeId}${randomBytes(4).toString('hex')}`
 
 export const endOf = ({ salts, frames, sum }: FrameIndex): WalEnd => ({ salts, frames, sum })
 

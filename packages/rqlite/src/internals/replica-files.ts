@@ -34,7 +34,7 @@ export interface ReplicaFiles {
   readonly snapshotSynced: string
   /** A marker file that exists while the Raft log lacks entries which the history had not released. */
   readonly unheldCut: string
-  /** What the node's store has of this sleeper at least. Only a sleeper that took a delta or a close has it. */
+  /** What the node's store has of this sleeper at least. Only a sleeper that took a delta has it. */
   readonly witness: string
   /** The folder for entries that a fold has taken from the Raft log, and that the history still needs. It travels with a copy. */
   readonly kept: string

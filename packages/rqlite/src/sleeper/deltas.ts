@@ -21,8 +21,6 @@ export interface SleeperState extends SleepKey {
 export interface SleeperPosition extends SleeperState {
   /** Raft's `CurrentTerm`, and at least `lastTerm`. */
   readonly currentTerm: number
-  /** Whether a close has ended the deltas of this run and these voters. */
-  readonly isClosed: boolean
   /** False if its files allow no fold, or the network is below level 7. A wake and a sleep renew the files. */
   readonly takesDeltas: boolean
   /** The checksum of its SQLite file without the WAL. Each fold changes it. */
@@ -48,13 +46,12 @@ export interface Delta {
 /**
  * - `notAsleep`: the replica runs, has no stop record, or is not here
  * - `passed`: it has this delta, or a later one of the same sleep. A fold can bring a replica ahead of the last sync
- * - `closed`: a close has ended the deltas of this run and these voters
  * - `otherState`: it has any other state than the delta names
  * - `otherBytes`: its files are sound, but the changes do not fit them
  * - `unfit`: see {@link SleeperPosition.takesDeltas}
  * - `noRoom`: the disk is full
  */
-export type RefusalReason = 'notAsleep' | 'passed' | 'closed' | 'otherState' | 'otherBytes' | 'unfit' | 'noRoom'
+export type RefusalReason = 'notAsleep' | 'passed' | 'otherState' | 'otherBytes' | 'unfit' | 'noRoom'
 
 /** The position afterwards, or why nothing has changed. */
 export type SleeperOutcome =
@@ -62,10 +59,23 @@ export type SleeperOutcome =
   | { readonly refused: RefusalReason }
   | { readonly refused: 'damage'; readonly damage: Damage }
 
+/** The rows of a database after a delta, which another node may fetch. */
+export interface FileOffer {
+  /** Names it in the requests for further pieces. */
+  readonly id: string
+  readonly term: number
+  readonly index: number
+  readonly bytes: number
+  /** Of the whole file, as in a stop record. */
+  readonly checksum: number
+  /** Its first piece. */
+  readonly first: Uint8Array
+}
+
 /** What the caller has stored with its last sync. */
 export interface StoredState {
-  /** Undefined before the first one. A store whose folder was deleted looks the same. */
+  /** Undefined before the first one. With `isLost`, it is the newest one that is left, and perhaps not the last. */
   readonly state: unknown
-  /** The store was damaged, and no state has been stored since. */
+  /** The store was damaged, deleted or set back, and no state has been stored since. */
   readonly isLost: boolean
 }

@@ -133,7 +133,8 @@ const assertRoom = async (directory: string, twins: readonly string[], index: Fr
   throw Object.assign(new Error(`the fold in ${directory} needs ${needed} free bytes`), { code: 'ENOSPC' })
 }
 
-const sumsAfter = (wal: string, index: FrameIndex, { pageBytes, sums: before }: PageSums): PageSums => {
+/** The checksums of the pages with the frames of a WAL. */
+export const sumsAfter = (wal: string, index: FrameIndex, { pageBytes, sums: before }: PageSums): PageSums => {
   const [sums, content] = [new Uint32Array(index.pages), Buffer.alloc(pageBytes)]
   sums.set(before.subarray(0, index.pages))
   withFile(wal, 'r', (descriptor) => {

@@ -1,8 +1,7 @@
-import { randomBytes } from 'node:crypto'
 import { rmSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { appendCommit, emptyFrameIndex, type FrameIndex, walBytes } from '@dbcluster/base'
-import { encodeNote, endOf, withFile } from '../internals/delta-wal.js'
+import { encodeNote, endOf, newSalts, withFile } from '../internals/delta-wal.js'
 import { FIRST_DELTA_INDEX } from '../internals/first-snapshot.js'
 import { currentTerm } from '../internals/raft-log.js'
 import { replicaFiles } from '../internals/replica-files.js'
@@ -12,14 +11,11 @@ import { readDataLevel } from '../process/marked-files.js'
 import { levelHasDeltas } from '../upgrader.js'
 import type { Delta, RefusalReason, SleeperPosition, SleepKey } from './deltas.js'
 import { patchPages } from './patch-pages.js'
-import type { StoredPosition } from './position-store.js'
 import type { Subject } from './positions.js'
 import type { Settled } from './settle.js'
 
 /** A native reader needs about 1 ms for each MiB of a WAL, and a fold needs a dozen syncs. */
 const FOLD_DUE_BYTES = 1024 * 1024
-/** A sleeper remembers so many closes. Each copy during one sleep adds one. */
-const CLOSES_MAX = 8
 
 /** What the host keeps in memory of a sleeper. It holds no descriptor, and all of it can be read again. */
 export interface OpenSleeper extends Subject, Omit<Settled, 'stop' | 'damage'> {
@@ -35,14 +31,13 @@ export const openSleeper = async (
   { stop, ...settled }: Settled,
 ): Promise<OpenSleeper> => {
   const { clusterId, run, checksum, lastTerm, lastIndex } = stop.record
-  const { recovery, closed, last } = settled
+  const { recovery, last } = settled
   // A fold drops the log, so the snapshot must have the voters, and a start must not go back to an earlier one.
   const inSnapshot = isMarked(directory) ? undefined : await votersOnDisk(directory, lastIndex)
   const voters = (inSnapshot ?? stop.record.voters).map(({ id }) => id).sort()
   const position: SleeperPosition = {
     ...{ clusterId, recovery, run, voters, lastTerm: last?.term ?? lastTerm, lastIndex: last?.index ?? lastIndex },
     currentTerm: Math.max(stop.currentTerm ?? (await currentTerm(directory)), last?.term ?? lastTerm),
-    isClosed: closed.includes(keyOf(voters)),
     takesDeltas:
       inSnapshot !== undefined && checksum !== undefined && levelHasDeltas(readDataLevel(dirname(directory))),
     fileChecksum: checksum,
@@ -54,28 +49,13 @@ export const openSleeper = async (
 
 export const walBytesOf = ({ last }: Pick<Settled, 'last'>): number => (last ? walBytes(last, last.wal.frames) : 0)
 
-/** What the store needs of a sleeper. */
-export const storedOf = ({ position: { recovery, run }, closed, last }: OpenSleeper): StoredPosition => ({
-  ...{ recovery, run, closed },
-  last: last && { raftId: last.raftId, term: last.term, index: last.index, wal: last.wal },
-})
-
-/** Why a delta does not apply to the state of a sleeper (S4, S5). */
-export const refusalOf = ({ position, closed }: OpenSleeper, { from, term }: Delta): RefusalReason | undefined => {
+/** Why a delta does not apply to the state of a sleeper (S4). */
+export const refusalOf = ({ position }: OpenSleeper, { from, term }: Delta): RefusalReason | undefined => {
   if (!isSameSleep(position, from)) return 'otherState'
   if (term <= position.lastTerm && nextIndexOf(from) <= position.lastIndex) return 'passed'
-  if (closed.includes(keyOf(from.voters))) return 'closed'
   const isThere = from.lastIndex === position.lastIndex && from.lastTerm === position.lastTerm
-  if (!isThere || keyOf(from.voters) !== keyOf(position.voters) || !(term >= from.lastTerm)) return 'otherState'
+  if (!isThere || !(term >= from.lastTerm)) return 'otherState'
   return position.takesDeltas ? undefined : 'unfit'
-}
-
-/** The sleeper after a close; undefined if that is of another sleep. */
-export const withClose = (sleeper: OpenSleeper, of: SleepKey): OpenSleeper | undefined => {
-  const [{ position }, key] = [sleeper, keyOf(of.voters)]
-  if (!isSameSleep(position, of)) return undefined
-  const closed = sleeper.closed.includes(key) ? sleeper.closed : [...sleeper.closed, key].slice(-CLOSES_MAX)
-  return { ...sleeper, closed, position: { ...position, isClosed: closed.includes(keyOf(position.voters)) } }
 }
 
 /**
@@ -96,7 +76,7 @@ export const withDelta = (
       patchPages({ database: file, wal: known && { descriptor, index: known } }, changes),
     )
     if (patched === undefined) return undefined
-    const index = known ?? emptyFrameIndex(patched.pageBytes, `${storeId}${randomBytes(4).toString('hex')}`)
+    const index = known ?? emptyFrameIndex(patched.pageBytes, newSalts(storeId))
     const hasNote = keepsCommands || patched.changed.length === 0 || known === undefined || term !== position.lastTerm
     const note = hasNote
       ? encodeNote({ ...next, appendedAtMs, command: keepsCommands ? command : undefined })
@@ -120,7 +100,6 @@ export const withDelta = (
 /** The index of the next delta. */
 export const nextIndexOf = ({ lastIndex }: Delta['from']): number => Math.max(lastIndex + 1, FIRST_DELTA_INDEX)
 
-const isSameSleep = (a: SleepKey, b: SleepKey): boolean =>
-  a.clusterId === b.clusterId && a.recovery === b.recovery && a.run === b.run
-
-const keyOf = (voters: readonly string[]): string => voters.join(' ')
+/** Whether two states have the same run and the same voters. */
+export const isSameSleep = (a: SleepKey, b: SleepKey): boolean =>
+  a.clusterId === b.clusterId && a.recovery === b.recovery && a.run === b.run && a.voters.join() === b.voters.join()

@@ -8,9 +8,12 @@ import { absent } from '../internals/absent.js'
 import type { WalEnd } from '../internals/delta-wal.js'
 import { makePrivateDirectory, namesIn, removeIfPresent, writeJsonFile } from '../internals/replica-files.js'
 import type { StoredState } from './deltas.js'
+import { readWitness, writeWitness } from './witness.js'
 
 /** No database's folder can have this name. */
 const FOLDER = 'sleepers'
+/** It lies beside the folder, so that it shows the loss of the whole folder. */
+const WITNESS = 'sleepers.synced'
 const HEAD = 'head.json'
 const JOURNAL = 'positions.'
 /** The journal is written again when it has twice as many lines as positions, and so many more. */
@@ -20,10 +23,7 @@ const SPARE_LINES = 1_000
 export interface StoredPosition {
   readonly recovery: number
   readonly run: number
-  /** The sets of voters whose deltas have ended. They outlive the replica's directory. */
-  readonly closed: readonly string[]
-  /** Its last delta. */
-  readonly last?: LastDelta | undefined
+  readonly last: LastDelta
 }
 
 /** The last delta that a replica has taken. */
@@ -31,7 +31,7 @@ export interface LastDelta {
   readonly raftId: string
   readonly term: number
   readonly index: number
-  /** Absent if the disk has refused to sync the WAL. */
+  /** Absent if the disk has refused to sync the WAL, and perhaps after a fold. */
   readonly wal?: WalEnd | undefined
 }
 
@@ -42,17 +42,23 @@ type PositionChanges = ReadonlyMap<string, StoredPosition | undefined>
 interface Head extends StoredState {
   /** Eight hexadecimal digits. Each new store has others. */
   readonly id: string
+  /** Counts the commits. */
+  readonly count: number
   readonly generation: number
   readonly bytes: number
   readonly checksum: number
 }
+
+type Witness = Pick<Head, 'id' | 'count' | 'state'>
 
 /** The positions of a node's written sleepers, and the state of their caller. A commit takes three syncs, however much it changes. */
 export class PositionStore {
   readonly #folder: string
   readonly #positions = new Map<string, StoredPosition>()
   #head: Head | undefined
-  #isDamaged = false
+  readonly #witness: string
+  /** What counts until there is a head. */
+  #withoutHead: StoredState = { state: undefined, isLost: false }
   #lines = 0
   #generation = 0
   /** After a failure or a kill, either of two heads may be on the disk. So neither journal may change. */
@@ -61,14 +67,18 @@ export class PositionStore {
   /** Reads the store. A damaged one counts as empty, and gets another id. @throws Error if this process lacks descriptors or memory */
   constructor(dataDir: string) {
     this.#folder = join(dataDir, FOLDER)
-    const names = namesIn(this.#folder)
-    // The first head has no journal, so a draft of that head is all that an interrupted beginning leaves.
-    if (!names.some((name) => name === HEAD || name.startsWith(JOURNAL))) return
+    this.#witness = join(dataDir, WITNESS)
+    const seen = readWitness<Witness>(this.#witness)
+    const lost = { state: seen?.state, isLost: true }
     try {
-      this.#read()
+      // The first head has no journal, so a draft of that head is all that an interrupted beginning leaves.
+      if (seen === undefined && !namesIn(this.#folder).some((name) => name === HEAD || name.startsWith(JOURNAL))) return
+      const head = this.#read()
+      const isOlder = seen !== undefined && (seen.id !== head.id || seen.count > head.count)
+      this.#head = isOlder ? { ...head, ...lost } : head
     } catch (error) {
       absent(error)
-      this.#isDamaged = true
+      this.#withoutHead = lost
     }
   }
 
@@ -78,7 +88,8 @@ export class PositionStore {
   }
 
   get stored(): StoredState {
-    return { state: this.#head?.state, isLost: this.#head?.isLost ?? this.#isDamaged }
+    const { state, isLost } = this.#head ?? this.#withoutHead
+    return { state, isLost }
   }
 
   get(clusterId: string): StoredPosition | undefined {
@@ -100,22 +111,22 @@ export class PositionStore {
       checksum: text.length === 0 ? from.checksum : crc32(text, from.checksum),
     }
     const own = state === undefined ? {} : { state, isLost: false }
-    await this.#writeHead({ ...before, ...from, ...end, ...own })
+    await this.#writeHead({ ...before, ...from, ...end, ...own, count: before.count + 1 })
     this.#needsNewJournal = false
     this.#lines = (isNew ? 0 : this.#lines) + lines.length
     for (const [clusterId, position] of changes) this.#set(clusterId, position)
     if (isNew) await this.#removeOldJournals()
   }
 
-  #read(): void {
+  #read(): Head {
     const { seal, ...head } = JSON.parse(readFileSync(join(this.#folder, HEAD), 'utf8')) as Head & { seal: number }
     if (seal !== sealOf(head)) throw new Error('the head does not match its checksum')
     const text = head.bytes === 0 ? Buffer.alloc(0) : readFileSync(this.#journal(head)).subarray(0, head.bytes)
     if (text.length !== head.bytes || crc32(text) !== head.checksum) throw new Error('the journal is damaged')
     const lines = text.toString().split('\n').slice(0, -1)
     for (const line of lines) this.#set(...(JSON.parse(line) as [string, StoredPosition | null]))
-    this.#head = head
     this.#generation = head.generation
+    return head
   }
 
   #set(clusterId: string, position: StoredPosition | null | undefined): void {
@@ -126,7 +137,14 @@ export class PositionStore {
   async #begin(): Promise<Head> {
     await makePrivateDirectory(this.#folder)
     await syncLocalPath(dirname(this.#folder))
-    return this.#writeHead({ id: randomBytes(4).toString('hex'), generation: 0, bytes: 0, checksum: 0, ...this.stored })
+    return this.#writeHead({
+      id: randomBytes(4).toString('hex'),
+      count: 0,
+      generation: 0,
+      bytes: 0,
+      checksum: 0,
+      ...this.stored,
+    })
   }
 
   async #writeJournal(from: Pick<Head, 'generation' | 'bytes'>, text: Buffer): Promise<void> {
@@ -144,6 +162,7 @@ export class PositionStore {
   async #writeHead(head: Head): Promise<Head> {
     await writeJsonFile(join(this.#folder, HEAD), { ...head, seal: sealOf(head) })
     this.#head = head
+    writeWitness(this.#witness, { id: head.id, count: head.count, state: head.state } satisfies Witness)
     return head
   }
 

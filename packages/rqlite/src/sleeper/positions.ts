@@ -74,7 +74,7 @@ export class Positions {
   ): void {
     const before = this.#changes.get(clusterId)?.place
     const place: Place = before !== undefined && !before.isDetached ? before : { name, directory, clusterId }
-    if (wrote !== undefined) place.salts = position?.last?.wal?.salts
+    if (wrote !== undefined) place.salts = position?.last.wal?.salts
     if (wrote === 'file') place.isNew = true
     this.#changes.set(clusterId, { place, position })
   }
@@ -101,7 +101,8 @@ export class Positions {
         const { name, directory, clusterId, isDetached } = change.place
         const position = positions.get(clusterId)
         if (position !== change.position) failed.push(name)
-        if (position !== undefined && !isDetached) writeWitness(directory, { clusterId, ...position })
+        if (position !== undefined && !isDetached)
+          writeWitness(replicaFiles(directory).witness, { clusterId, ...position })
         if (this.#changes.get(clusterId) === change) this.#changes.delete(clusterId)
       }
       return { failed }
@@ -114,7 +115,7 @@ export class Positions {
   }
 
   #positionOf({ place, position }: Change): StoredPosition | undefined {
-    if (position?.last?.wal === undefined || position.last.wal.salts !== this.#refused.get(place.clusterId))
+    if (position?.last.wal === undefined || position.last.wal.salts !== this.#refused.get(place.clusterId))
       return position
     return { ...position, last: { ...position.last, wal: undefined } }
   }

@@ -4,12 +4,14 @@ import { syncLocalPath, walBytes } from '@dbcluster/base'
 import { readStopFile, type StopFile } from '../integrity/stop-file.js'
 import type { Damage } from '../integrity/verified.js'
 import { hasOwnWal, readWalHeader, type WalEnd } from '../internals/delta-wal.js'
+import { FIRST_DELTA_INDEX } from '../internals/first-snapshot.js'
 import { bytesOf, replicaFiles } from '../internals/replica-files.js'
+import { snapshotIdOf } from '../internals/snapshot-store.js'
 import { readMember } from '../process/raft-state.js'
 import { type FoldTools, finishFold, removeWal } from './fold.js'
 import type { LastDelta, StoredPosition } from './position-store.js'
 import type { Positions } from './positions.js'
-import { readWitness, type Witness } from './witness.js'
+import { readWitness } from './witness.js'
 
 /** A sleeper whose WAL ends with its last delta. Its frames are not verified. */
 export interface Settled {
@@ -17,13 +19,11 @@ export interface Settled {
   readonly stop: StopFile
   readonly recovery: number
   readonly raftId: string
-  /** Of this sleep. */
-  readonly closed: readonly string[]
   /** Absent without a WAL. */
   readonly last?: (LastDelta & { readonly wal: WalEnd; readonly pageBytes: number }) | undefined
 }
 
-/** A replica that may lack a delta or a close that it has had. */
+/** A replica that may lack a delta that it has had. */
 export interface Unsettled {
   readonly damage: Damage
   /** The index that it had at least, if only the store is at fault. */
@@ -42,11 +42,19 @@ const LOST_STORE: Damage = {
   finding: "the node's store of positions is damaged, lost, or older than this replica",
 }
 
-/** Whether a replica has nothing to settle, because it has taken no delta and no close. */
+/** Whether a fold has made the snapshot with this id, which ends with this entry. */
+export const isOfFold = (id: string | undefined, last: Readonly<Record<'term' | 'index', number>>): boolean =>
+  last.index >= FIRST_DELTA_INDEX && id === snapshotIdOf(last)
+
+/** Whether a fold has written this stop record, or has begun to. */
+export const isFolded = ({ snapshot, record }: StopFile): boolean =>
+  isOfFold(snapshot, { term: record.lastTerm, index: record.lastIndex })
+
+/** Whether a replica has nothing to settle, because it has taken no delta. */
 export const isUnwritten = (directory: string, positions: Positions, stop: StopFile | undefined): boolean => {
   const { wal, witness } = replicaFiles(directory)
   if (stop === undefined) return positions.storeId === undefined && !hasOwnWal(directory)
-  const isKnown = stop.folding !== undefined || positions.get(stop.record.clusterId)?.last !== undefined
+  const isKnown = isFolded(stop) || positions.get(stop.record.clusterId) !== undefined
   return !isKnown && bytesOf(wal) === 0 && bytesOf(witness) === 0
 }
 
@@ -69,8 +77,8 @@ export const settle = async (
   }
   const member = await readMember(directory)
   const stored = positions.get((stop?.record ?? member)?.clusterId ?? '')
-  // A replica that has replaced another one inherits only its closes.
-  const claim = stored?.last?.raftId === (member ?? stored?.last)?.raftId ? stored?.last : undefined
+  // A replica that has replaced another one inherits nothing.
+  const claim = stored?.last.raftId === (member ?? stored?.last)?.raftId ? stored?.last : undefined
   if (stop === undefined) return claim !== undefined || hasOwnWal(directory) ? { damage: LOST_STOP } : undefined
 
   const { clusterId, run, lastIndex, checksum } = stop.record
@@ -78,17 +86,16 @@ export const settle = async (
   const compare = (other: StoredPosition | undefined): number =>
     other ? other.recovery - recovery || other.run - run : -1
   if (claim !== undefined && compare(stored) > 0) return { damage: LOST_STOP }
-  const closed = compare(stored) === 0 ? (stored?.closed ?? []) : []
   const last = compare(stored) === 0 && claim !== undefined && claim.index > lastIndex ? claim : undefined
   const header = readWalHeader(directory)
   const own = header === 'torn' ? undefined : header
-  const witness = readWitness(directory)
-  const seen = witness?.clusterId === clusterId && compare(witness) === 0 ? witness : undefined
+  const witness = readWitness<StoredPosition & { readonly clusterId: string }>(replicaFiles(directory).witness)
+  const seenIndex = witness?.clusterId === clusterId && compare(witness) === 0 ? witness.last.index : 0
   const isOfOtherStore = last === undefined && own !== undefined && own.salts.slice(0, 8) !== positions.storeId
-  if (isOfOtherStore || isAhead(seen, last?.index ?? lastIndex, closed))
-    return { damage: LOST_STORE, atLeastIndex: Math.max(lastIndex, last?.index ?? 0, seen?.last?.index ?? 0) }
+  if (isOfOtherStore || seenIndex > (last?.index ?? lastIndex))
+    return { damage: LOST_STORE, atLeastIndex: Math.max(lastIndex, last?.index ?? 0, seenIndex) }
 
-  const settled = { stop, recovery, closed, raftId: member?.raftId ?? '' }
+  const settled = { stop, recovery, raftId: member?.raftId ?? '' }
   const { wal, database } = replicaFiles(directory)
   if (last === undefined) {
     // No sync has covered this WAL. A replica without checksums may have one of rqlited.
@@ -102,7 +109,3 @@ export const settle = async (
   if (bytesOf(wal) > bytes) await tools.releaseFile(database).then(() => truncate(wal, bytes))
   return { ...settled, last: { ...last, wal: last.wal, pageBytes: own.pageBytes } }
 }
-
-const isAhead = (witness: Witness | undefined, index: number, closed: readonly string[]): boolean =>
-  witness !== undefined &&
-  ((witness.last?.index ?? 0) > index || witness.closed.slice(-1).some((one) => !closed.includes(one)))

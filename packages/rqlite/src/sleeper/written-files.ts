@@ -1,5 +1,7 @@
+import { rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Logger, StopRecord } from '@dbcluster/protocol'
+import type { LogPosition } from '../history/state-at.js'
 import { findDamagedState, verifySleeper } from '../integrity/sleeping-files.js'
 import { readStopFile, type StopFile } from '../integrity/stop-file.js'
 import { type Damage, MENDED, type Verified } from '../integrity/verified.js'
@@ -9,7 +11,8 @@ import { removeIfPresent, replicaFiles } from '../internals/replica-files.js'
 import { votersOnDisk } from '../internals/voters-on-disk.js'
 import { type FoldRequest, fold } from './fold.js'
 import type { Positions } from './positions.js'
-import { isUnwritten, LOST_DELTAS, type Settled, type SettleTools, settle, type Unsettled } from './settle.js'
+import { isFolded, isUnwritten, LOST_DELTAS, type Settled, type SettleTools, settle, type Unsettled } from './settle.js'
+import { writeDifference } from './write-difference.js'
 
 /** What the files of sleepers need from the host. */
 export interface WrittenFilesComponents extends Omit<SettleTools, 'heldAfter'> {
@@ -32,13 +35,27 @@ export class WrittenFiles {
     this.#components = components
   }
 
+  /** Whether any sleeper of this node may have had to do with a shared log. */
+  get hasStore(): boolean {
+    return this.#components.positions.storeId !== undefined
+  }
+
   /** See {@link settle}. */
-  settle(name: string): Promise<Settled | Unsettled | undefined> {
-    return settle(this.#directory(name), this.#components.positions, this.#tools(name))
+  async settle(name: string): Promise<Settled | Unsettled | undefined> {
+    const [directory, { positions }] = [this.#directory(name), this.#components]
+    const settled = await settle(directory, positions, this.#tools(name))
+    if (settled === undefined || settled.damage !== undefined || !isFolded(settled.stop)) return settled
+    // A fold can be ahead of the store: after a crash, with a newer file, or if the store was lost.
+    const { recovery, raftId } = settled
+    const { clusterId, run, lastTerm: term, lastIndex: index } = settled.stop.record
+    const known = positions.get(clusterId)
+    if (known?.run !== run || known.recovery !== recovery || known.last.raftId !== raftId || known.last.index < index)
+      positions.set({ name, directory, clusterId }, { recovery, run, last: { raftId, term, index } }, 'gone')
+    return settled
   }
 
   /**
-   * As {@link settle}, but undefined for a replica without deltas and closes, which costs less.
+   * As {@link settle}, but undefined for a replica without deltas, which costs less.
    * @param read its stop file, if the caller has read that
    */
   async settleIfWritten(
@@ -93,16 +110,43 @@ export class WrittenFiles {
   }
 
   /**
+   * Gives a folded sleeper the pages of a newer file. They pass through a WAL, so this is as atomic as any fold.
+   * @param newer a verified file, and the last delta in it
+   * @returns the damage that has stopped it
+   */
+  async advance(name: string, newer: { readonly path: string } & LogPosition): Promise<Damage | undefined> {
+    const { positions, onChange, releaseFile } = this.#components
+    const directory = this.#directory(name)
+    const settled = await this.settle(name)
+    if (settled?.damage !== undefined || settled === undefined) return settled?.damage ?? LOST_DELTAS
+    const { damage } = await this.verify(name, settled)
+    if (damage !== undefined) return damage
+    const [{ database, wal }, draft] = [replicaFiles(directory), `${newer.path}-pages`]
+    try {
+      const index = await writeDifference({ from: database, to: newer.path, wal: draft }, await positions.begin())
+      onChange(name)
+      await releaseFile(database)
+      await rename(draft, wal)
+      const record = await presentRecord(directory, { stop: settled.stop, last: newer })
+      return (await fold(directory, { stop: settled.stop, record, index }, this.#tools(name))) ? undefined : LOST_DELTAS
+    } finally {
+      await removeIfPresent(draft)
+      // This also removes the WAL of a fold that has not begun.
+      await this.settle(name)
+    }
+  }
+
+  /**
    * Folds the replica of a deleted database. On a full disk its WAL stays, and SQLite finds the last rows there.
    * @returns the index of its last delta if the WAL has stayed
    * @throws Error if it may lack rows
    */
   async foldRemoved(name: string): Promise<number | undefined> {
-    const isFolded = await this.fold(name, true).then(
+    const isDone = await this.fold(name, true).then(
       (damage) => damage === undefined,
       () => false,
     )
-    if (isFolded) return undefined
+    if (isDone) return undefined
     // The stop record of a half-done fold has that index.
     if ((await readStopFile(this.#directory(name)))?.folding !== undefined) return undefined
     const settled = await this.settleIfWritten(name)
@@ -111,23 +155,21 @@ export class WrittenFiles {
   }
 
   /**
-   * Drops the deltas of a folded replica from the store, durably, before its stop record goes. Its closes stay.
+   * Drops the deltas of a folded replica from the store, durably, before its stop record goes.
    * Until then, the store takes a replica without a stop record for damaged.
    */
   async release(name: string, clusterId: string): Promise<void> {
     const { positions } = this.#components
-    this.forget(name, clusterId, 'deltas')
+    this.forget(name, clusterId)
     await positions.sync(undefined, clusterId)
     await removeIfPresent(replicaFiles(this.#directory(name)).witness)
   }
 
   /** Drops what the store has of a replica with the next sync, because its directory is replaced or removed. */
-  forget(name: string, clusterId: string, what: 'deltas' | 'all'): void {
+  forget(name: string, clusterId: string): void {
     const { positions } = this.#components
-    const { last, ...rest } = positions.get(clusterId) ?? {}
-    if (!('closed' in rest) || (last === undefined && what === 'deltas')) return
-    const position = what === 'all' || rest.closed.length === 0 ? undefined : rest
-    positions.set({ name, clusterId, directory: this.#directory(name) }, position, 'gone')
+    if (positions.get(clusterId) !== undefined)
+      positions.set({ name, clusterId, directory: this.#directory(name) }, undefined, 'gone')
   }
 
   #tools(name: string): SettleTools {

@@ -22,7 +22,6 @@ interface Promised {
   readonly index: number
   /** The state of the last sync, which is its index. */
   readonly state: number
-  readonly isClosed: boolean
 }
 
 let top: string
@@ -37,12 +36,11 @@ afterAll(endRecordings)
 /** The replica is whole, has what was promised, and has the history of that. It can be folded. */
 const expectWhole = async (dataDir: string, promised: Promised): Promise<void> => {
   const host = hostOn(dataDir, binary)
-  const { lastIndex, lastTerm, isClosed, clusterId } = await positionOf(host.sleepers.position(NAME))
+  const { lastIndex, lastTerm, clusterId } = await positionOf(host.sleepers.position(NAME))
   const { state = 1, isLost } = host.sleepers.stored()
   expect(isLost).toBe(false)
   expect(state).toBeGreaterThanOrEqual(promised.state)
   expect(lastIndex).toBeGreaterThanOrEqual(Math.max(promised.index, state as number))
-  expect(isClosed || !promised.isClosed).toBe(true)
   const expectRows = async (): Promise<void> => {
     const { checksum: _, ...findings } = (await host.integrity.verify({
       name: NAME,
@@ -84,16 +82,16 @@ const expectWholeAt = async (moments: readonly Moment<Promised>[]): Promise<void
 /** Writes in two terms, which grow and shrink the file, with syncs and folds between them. */
 const recordLife = async (host: ReplicaHost, dataDir: string): Promise<readonly Moment<Promised>[]> => {
   const writer = new Writer(host.file(NAME), top)
-  let [promised, lastIndex] = [{ index: 1, state: 1, isClosed: false }, 1]
+  let [promised, lastIndex] = [{ index: 1, state: 1 }, 1]
   const write = async (term: number, ...statements: string[]): Promise<void> => {
     for (const sql of statements) {
       lastIndex = (await appendAll([host], writer, [sql], term)).lastIndex
       rowsAt.set(lastIndex, writer.rows)
     }
   }
-  const sync = async (isClosed = false): Promise<void> => {
+  const sync = async (): Promise<void> => {
     await host.sleepers.sync(lastIndex)
-    promised = { index: lastIndex, state: lastIndex, isClosed }
+    promised = { index: lastIndex, state: lastIndex }
   }
   const fold = async (): Promise<void> => {
     await positionOf(host.sleepers.fold(NAME))
@@ -108,8 +106,6 @@ const recordLife = async (host: ReplicaHost, dataDir: string): Promise<readonly 
     await fold()
     await write(3, 'DELETE FROM t WHERE id = 1; VACUUM')
     await sync()
-    await positionOf(host.sleepers.close(NAME, await positionOf(host.sleepers.position(NAME))))
-    await sync(true)
     await fold()
   }
   return record(dataDir, () => promised, life)

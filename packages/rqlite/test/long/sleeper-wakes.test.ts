@@ -163,7 +163,6 @@ test('a replica whose uncommitted entries reach the index of a fold drops them, 
 test('a copy has the deltas and their history, and takes those of the new voters', async () => {
   await writeAsleep(all, [CREATE, insert('a')])
   const before = await positionOf(one.host.sleepers.position(NAME))
-  for (const { host } of all) await host.sleepers.close(NAME, before)
   const sleeper = { name: NAME, clusterId: before.clusterId, run: 0 }
   const term = 100 + (await one.host.newReplicas.copies.check({ ...sleeper, raftId: 'one' }))
   const stopped = (await one.host.stopRecord(NAME)) as StopRecord
@@ -178,7 +177,7 @@ test('a copy has the deltas and their history, and takes those of the new voters
   for (const test of after) {
     test.copied = copied
     const position = await positionOf(test.host.sleepers.takeVoters(NAME, copied))
-    expect(position).toMatchObject({ voters: ['four', 'one', 'two'], currentTerm: term, isClosed: false })
+    expect(position).toMatchObject({ voters: ['four', 'one', 'two'], currentTerm: term })
   }
   const rows = await writeAsleep(after, [insert('b')])
   await wake([four, one])

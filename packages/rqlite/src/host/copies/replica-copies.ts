@@ -29,6 +29,7 @@ import { originOf } from '../removal/origin.js'
 import { type QuarantinePlace, setAside } from '../removal/quarantine.js'
 import type { FetchFile } from '../seeds/seeds.js'
 import type { Newcomer, Sleeper, SleeperCopies } from '../sleeper-copies.js'
+import type { Sleepers } from '../sleepers.js'
 import { LaunchMarks } from '../start/launch-mark.js'
 import { readStopRecord } from '../stop-record.js'
 import type { TaskQueues } from '../task-queues.js'
@@ -42,7 +43,8 @@ interface Components extends Pick<QuarantinePlace, 'dateMs'> {
   readonly fetchFile: FetchFile
   readonly written: WrittenFiles
   readonly integrity: { verifyInTurn(request: VerifyRequest): Promise<Verified | undefined> }
-  readonly beforeLeavingSleep: ((name: string) => Promise<void> | undefined) | undefined
+  readonly sleepers: Pick<Sleepers, 'position'>
+  readonly beforeLeavingSleep?: (name: string) => Promise<void> | undefined
   /** Ends what runs under a name. */
   stop(name: string): Promise<void>
 }
@@ -59,8 +61,9 @@ export class ReplicaCopies implements SleeperCopies {
   }
 
   async check(sleeper: Sleeper): Promise<number> {
-    await this.#components.beforeLeavingSleep?.(sleeper.name)
-    return this.#whileAsleep(sleeper, async (directory) => {
+    const released = this.#components.beforeLeavingSleep?.(sleeper.name)
+    await released
+    const term = await this.#whileAsleep(sleeper, async (directory) => {
       const { data } = replicaFiles(directory)
       const mismatch = await new LaunchMarks(this.#dataDir).mismatch(sleeper.name, sleeper)
       if (mismatch !== undefined) throw obstacle(mismatch)
@@ -75,6 +78,9 @@ export class ReplicaCopies implements SleeperCopies {
       if ((await raftLogSize(directory)).entries > WHOLE_LOG_MAX.entries) throw obstacle('its log is too long')
       return currentTerm(directory)
     })
+    // The fold has taken its position out of memory, where the rule for a hold looks for it.
+    if (released !== undefined) await this.#components.sleepers.position(sleeper.name)
+    return term
   }
 
   /** Answers the request of a host that fetches a replica. */
@@ -90,7 +96,7 @@ export class ReplicaCopies implements SleeperCopies {
     const files = replicaFiles(directory)
     return tasks.take(name, async (signal) => {
       if (existsSync(directory)) await stop(name).then(() => setAside({ dataDir: this.#dataDir, dateMs }, name))
-      written.forget(name, clusterId, 'deltas')
+      written.forget(name, clusterId)
       mkdirSync(directory, { recursive: true, mode: 0o700 })
       // This file comes first, so that an erasure recognizes a half-made copy.
       createMarkedFile(files.member, { clusterId, raftId, ...originOf(decree) })

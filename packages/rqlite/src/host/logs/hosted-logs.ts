@@ -11,6 +11,7 @@ import type {
   ReplicaLogRead,
   ReplicaLogs,
 } from '../../history/replica-logs.js'
+import { readStored, type StoredReader } from '../../history/stored-commands.js'
 import { findDamagedState } from '../../integrity/sleeping-files.js'
 import { readStopFile } from '../../integrity/stop-file.js'
 import { BoltBusyError } from '../../internals/live-bolt-file.js'
@@ -37,6 +38,7 @@ const VERIFIED_RUNS_MAX = 1_000
 export interface HostedLogsComponents extends Pick<ReplaysInit, 'security' | 'processes' | 'logger'> {
   readonly hosted: ReadonlyMap<string, Hosted>
   readonly tasks: TaskQueues
+  readonly releaseFile: (path: string) => Promise<unknown>
   readonly snapshots: Snapshots
   readonly room: Pick<RoomWatch, 'short'>
   readonly sleepers: Pick<HostedSleepers, 'recordOf'>
@@ -71,6 +73,12 @@ export class HostedLogs implements ReplicaLogs {
       if (error instanceof BoltBusyError || (error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
       throw error
     }
+  }
+
+  readStored(name: string, { onSnapshot, onCommand }: StoredReader): Promise<void> {
+    const { tasks, releaseFile } = this.#components
+    const readAndRelease = (path: string): Promise<void> => onSnapshot(path).finally(() => releaseFile(path))
+    return tasks.queue(name, () => readStored(this.#directory(name), { onSnapshot: readAndRelease, onCommand }))
   }
 
   idleStamp(name: string): string | undefined {

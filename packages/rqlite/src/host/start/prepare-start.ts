@@ -1,8 +1,10 @@
 import type { Logger, StopRecord } from '@dbcluster/protocol'
+import { whileChanging } from '../../integrity/sleeping-files.js'
 import type { Verified } from '../../integrity/verified.js'
 import { beginLog, FIRST_SNAPSHOT } from '../../internals/first-snapshot.js'
 import { hostAndPort } from '../../internals/raft-peer.js'
 import { checkAfterPowerCut, settleSnapshot } from '../../power/go-back.js'
+import { isMarked } from '../../power/snapshot-records.js'
 import { syncReceived } from '../../power/unsynced-snapshot.js'
 import { keepSleepingFile } from '../../power/way-back.js'
 import type { WrittenFiles } from '../../sleeper/written-files.js'
@@ -57,6 +59,12 @@ export const prepareStart = async (
   reservePorts()
   if (stopped?.lastIndex === FIRST_SNAPSHOT.index) await beginLog(directory)
   if (request.copied) await writeCopiedVoters(directory, request.copied, stopped ? undefined : stopStrays)
+  const self = { id: assignment.raftId, address: hostAndPort(assignment.host, assignment.raftPort) }
+  const lineage = { start, recovery: request.recovery ?? 0, self, stopStrays }
+  // A recovery has not taken back its pledges to a shared log. Without a stop record, a crash would let it vote in the old lineage.
+  const mayHavePledged = written.hasStore && stopped !== undefined && damage === undefined && !isMarked(directory)
+  if (start.kind === 'recover' && mayHavePledged)
+    await whileChanging(directory, async () => void (await prepareLineage(directory, lineage)))
   // Keep the SQLite file as a fallback in case a power cut damages the next snapshot. If this fails, a fallback can still be made later.
   if (stopped !== undefined) await keepSleepingFile(directory, stopped.lastIndex).catch(() => undefined)
   if (stopped !== undefined) await written.release(name, stopped.clusterId)
@@ -69,7 +77,6 @@ export const prepareStart = async (
   // Before a recovery, make the latest snapshot final: either sync it to disk or roll it back.
   // The recovery writes the new voters into the latest snapshot, so a later rollback would bring the old voters back.
   if (start.kind === 'recover') await stopStrays().then(() => settleSnapshot(directory, logger))
-  const self = { id: assignment.raftId, address: hostAndPort(assignment.host, assignment.raftPort) }
-  const recovery = await prepareLineage(directory, { start, recovery: request.recovery ?? 0, self, stopStrays })
+  const recovery = await prepareLineage(directory, lineage)
   return { start, recovery, stopped }
 }
