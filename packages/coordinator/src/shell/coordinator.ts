@@ -6,6 +6,7 @@ import {
   type NodeInfo,
   type NodeMessage,
   readVersion,
+  SHARED_LOG_LEVEL,
   toDbClusterError,
   versionTooOld,
 } from '@dbcluster/protocol'
@@ -188,6 +189,8 @@ export class Coordinator extends CoordinatorView {
       const fields = { from, bytes: payload.length, error: String(error) }
       return this.#components.logger.warn('Ignored an invalid message from another node', fields)
     }
+    // Only release 0.6.0 sends this. The vote would not wait for a shared log, which may have writes that the replica lacks.
+    if (message.type === 'DATABASE_SLEEP_ASK' && this.level >= SHARED_LOG_LEVEL) return
     this.#dispatch({ type: 'messageReceived', from, message })
   }
 
