@@ -41,7 +41,10 @@ const main = async (): Promise<void> => {
   )
   const pathEnv = process.env.PATH
   const production = process.env.NODE_ENV === 'production'
-  const sharedLog = (['on', 'always'] as const).find((mode) => mode === process.env.DBCLUSTER_SHARED_LOG) ?? 'off'
+  const sharedLog = {
+    mode: (['on', 'always'] as const).find((mode) => mode === process.env.DBCLUSTER_SHARED_LOG) ?? ('off' as const),
+    keptBytes: Number(process.env.DBCLUSTER_SHARED_LOG_KEPT_BYTES) || undefined,
+  }
   const program = (name: string): string => fileURLToPath(new URL(`./${name}.js`, import.meta.url))
   const programs = {
     spawner: program('spawner'),

@@ -11,7 +11,7 @@ export interface NodeInit {
   readonly pathEnv: string | undefined
   readonly production: boolean
   /** Whether sleeping databases take writes. That is unfinished, so only tests and benchmarks choose another mode than `off`. */
-  readonly sharedLog: 'off' | 'on' | 'always'
+  readonly sharedLog: { readonly mode: 'off' | 'on' | 'always'; readonly keptBytes?: number | undefined }
   /** Absolute paths of the programs that a node runs beside itself. */
   readonly programs: {
     /** Starts rqlited processes. */

@@ -131,7 +131,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     readRows: (file, sql) => reader.hiddenRows(file, sql),
     releaseFile: (path) => Promise.all([reader.release(path), serving?.release(path), query.releaseFile(path)]),
     endTasks: (path) => query.sharedLogs.endTasks(path),
-    beforeLeavingSleep: (name) => query.sharedLogs.beforeLeavingSleep(name),
+    beforeLeavingSleep: (name, isRecovery) => query.sharedLogs.beforeLeavingSleep(name, isRecovery),
     betweenViews: (path, isRequired, take) =>
       reader.views.checkpoint(path, isRequired, () => query.pageLogs.duringCheckpoint(path, take)),
     beforeVotersChange: (name, committed) => query.leases.beforeVotersChange(name, committed),
@@ -225,7 +225,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     leaseMemory,
     rawForms: RAW_FORMS,
     countTraffic: metrics.traffic,
-    sharedLog: { mode: init.sharedLog, countWake: metrics.wakeByWrite },
+    sharedLog: { ...init.sharedLog, countWake: metrics.wakeByWrite },
     sync: { ...config.database.pageLogs, count: metrics.watchSync(() => query.pageLogs.totals) },
     isMachineBusy: () => load.state === 'busy',
     backups,

@@ -6,8 +6,8 @@ import {
   FORWARD_PROTOCOL,
   LIMITS,
   PAGE_LOG_PROTOCOL,
-  SHARED_LOG_END_PROTOCOL,
   SHARED_LOG_PROTOCOL,
+  SHARED_LOG_REQUEST_PROTOCOL,
   SLEEPERS_PROTOCOL,
   STANDING_LEASE_PROTOCOL,
   WATCH_PROTOCOL,
@@ -25,7 +25,7 @@ export const serveQueries = (network: Network, coordinator: Coordinator, query: 
   network.handle(PAGE_LOG_PROTOCOL, ({ from, payload }) => query.pageLogHandOver.handle(from, payload), fromMembers)
   network.handle(SLEEPERS_PROTOCOL, (incoming) => query.sleepers.handle(incoming), fromMembers)
   network.handleMessages(SHARED_LOG_PROTOCOL, (incoming) => query.sharedLogs.receive(incoming), fromMembers)
-  network.handle(SHARED_LOG_END_PROTOCOL, (incoming) => query.sharedLogs.handleEnd(incoming), fromMembers)
+  network.handle(SHARED_LOG_REQUEST_PROTOCOL, (incoming) => query.sharedLogs.handle(incoming), fromMembers)
   const requestsMax = LIMITS.waitingRequests
   network.handle(WATCH_PROTOCOL, (incoming) => query.handleClient(incoming), { audience: 'everyone', requestsMax })
   network.handle(DATA_VERSION_PROTOCOL, (incoming) => query.live.handleVersion(incoming), {

@@ -234,11 +234,13 @@ export {
 } from './peers/quarantine-question.js'
 export { RAFT_REPORT_PROTOCOL, type RaftPacket, RaftPacketSchema, type RaftReport } from './peers/raft-reports.js'
 export {
-  SHARED_LOG_END_PROTOCOL,
   SHARED_LOG_LIMITS,
   SHARED_LOG_PROTOCOL,
+  SHARED_LOG_REQUEST_PROTOCOL,
   type SharedLogPacket,
   SharedLogPacketSchema,
+  type SharedLogRequest,
+  SharedLogRequestSchema,
 } from './peers/shared-log.js'
 export {
   SLEEPERS_PROTOCOL,

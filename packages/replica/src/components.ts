@@ -53,6 +53,8 @@ export interface QueryLimits {
 export interface SharedLogSettings {
   /** `off`: each write wakes its sleeper. `always`: also a calm node uses a log. Any node keeps its pledges, and applies its logs. */
   readonly mode: 'off' | 'on' | 'always'
+  /** What a log keeps for an absent node. Tests lower it. @default 256 MiB */
+  readonly keptBytes?: number | undefined
   /** Counts a write that wakes its database although the mode allows a log, by its reason. */
   readonly countWake: (reason: string) => void
 }
@@ -63,6 +65,7 @@ export interface DatabaseComponents {
     Coordinator,
     | 'ask'
     | 'database'
+    | 'databases'
     | 'record'
     | 'ownReplica'
     | 'level'

@@ -1,4 +1,5 @@
 import { type Static, Type } from '@sinclair/typebox'
+import { InternalNameSchema } from '../records/internal-name-schema.js'
 
 const CLOSED = { additionalProperties: false }
 const Count = Type.Integer({ minimum: 0 })
@@ -9,11 +10,11 @@ const log = Type.String({ maxLength: 300 })
 /** Level 7. The libp2p protocol between the nodes of a shared log. Its packets get no response. */
 export const SHARED_LOG_PROTOCOL = '/dbcluster/shared-log/1'
 
-/** Level 7. A request has the id of a log. The writer responds with the number of its newest entry, read through Raft. */
-export const SHARED_LOG_END_PROTOCOL = '/dbcluster/shared-log-end/1'
+/** Level 7. The libp2p protocol for a {@link SharedLogRequest}. */
+export const SHARED_LOG_REQUEST_PROTOCOL = '/dbcluster/shared-log-request/1'
 
-/** The most messages in one {@link SharedLogPacket}, and the most databases in one report. */
-export const SHARED_LOG_LIMITS = { packetMessages: 256, reportedLacks: 64 } as const
+/** The most messages in one {@link SharedLogPacket}, and the most databases in one report and in one comparison. */
+export const SHARED_LOG_LIMITS = { packetMessages: 256, reportedLacks: 64, comparedNames: 500 } as const
 
 /** Messages from one node to another. `packages/shared-log/SPEC.md` has their rules. */
 export const SharedLogPacketSchema = Type.Object(
@@ -60,3 +61,38 @@ export const SharedLogPacketSchema = Type.Object(
   CLOSED,
 )
 export type SharedLogPacket = Static<typeof SharedLogPacketSchema>
+
+/** What a node of a shared log requests from another one. */
+export const SharedLogRequestSchema = Type.Union([
+  /** The writer responds with the number of the newest entry, read through Raft. */
+  Type.Object({ type: Type.Literal('end'), log }, CLOSED),
+  /** The next entries, for a node whose own replica of the log is damaged. */
+  Type.Object({ type: Type.Literal('entries'), log, after: Count }, CLOSED),
+  /** Where the replicas of these databases stand. With `isFinal`, a node responds only when it has stopped the lost log. */
+  Type.Object(
+    {
+      type: Type.Literal('compare'),
+      log,
+      names: Type.Array(InternalNameSchema, { maxItems: SHARED_LOG_LIMITS.comparedNames }),
+      isFinal: Type.Boolean(),
+    },
+    CLOSED,
+  ),
+  /** A newer file for the sleeper in the state `to`. The response has its first piece. */
+  Type.Object(
+    {
+      type: Type.Literal('offer'),
+      name: InternalNameSchema,
+      to: Type.Object(
+        {
+          ...{ clusterId: id, recovery: Count, run: Count, lastTerm: Count, lastIndex: Count },
+          voters: Type.Array(name, { maxItems: 64 }),
+        },
+        CLOSED,
+      ),
+    },
+    CLOSED,
+  ),
+  Type.Object({ type: Type.Literal('piece'), id, offset: Count }, CLOSED),
+])
+export type SharedLogRequest = Static<typeof SharedLogRequestSchema>

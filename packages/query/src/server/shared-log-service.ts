@@ -4,12 +4,12 @@ import type { QueryNode } from './components.js'
 type Logs = QueryNode['databases']['logs']
 
 /** The hooks for shared logs. The node must call all of them. */
-export interface SharedLogService extends Pick<Logs, 'start' | 'review' | 'stop' | 'mayHold' | 'handleEnd'> {
+export interface SharedLogService extends Pick<Logs, 'start' | 'review' | 'stop' | 'mayHold' | 'handle'> {
   /** Takes a packet on `SHARED_LOG_PROTOCOL`. Accept it from members only. */
   receive(incoming: { readonly from: string; readonly payload: Uint8Array }): void
   onRecordChanged(record: MetadataRecord): void
   /** For the host of replicas. */
-  beforeLeavingSleep(name: string): Promise<void> | undefined
+  beforeLeavingSleep(name: string, isRecovery?: boolean): Promise<void> | undefined
   /** For the host of replicas. */
   endTasks(path: string): Promise<void>
 }
@@ -24,7 +24,7 @@ export const createSharedLogService = ({
     review: () => logs.review(),
     stop: () => logs.stop(),
     mayHold: (name) => logs.mayHold(name),
-    handleEnd: (incoming) => logs.handleEnd(incoming),
+    handle: (incoming) => logs.handle(incoming),
     receive: (incoming) =>
       void logs.receive(incoming).catch((error: unknown) => {
         logger.warn('Ignored an invalid message from another node', { from: incoming.from, error: String(error) })
@@ -32,10 +32,13 @@ export const createSharedLogService = ({
     onRecordChanged: (record) => {
       if (record.kind === 'database' && isSharedLog(record.name)) logs.review()
     },
-    beforeLeavingSleep: (name) => {
+    beforeLeavingSleep: (name, isRecovery) => {
       if (isSharedLog(name)) return undefined
       wakes.onWake()
-      return logs.isUsed ? logs.release(name).then((isFree) => (isFree ? undefined : notReleased(name))) : undefined
+      if (!logs.isUsed) return undefined
+      return isRecovery
+        ? logs.salvage(name)
+        : logs.release(name).then((isFree) => (isFree ? undefined : notReleased(name)))
     },
     endTasks: (path) => databases.endTasks(path),
   }

@@ -18,7 +18,7 @@ const READ_LIMITS = { rowsMax: 1_000, bytesMax: 32 * 1024 * 1024 } as const
 const CREATE =
   'CREATE TABLE IF NOT EXISTS entries (number INTEGER PRIMARY KEY, at INTEGER NOT NULL, body TEXT NOT NULL)'
 /** A wrong number makes the body NULL, which fails the transaction (S1). The newest entry is never deleted. */
-const INSERT = `INSERT INTO entries VALUES (?1,
+export const INSERT = `INSERT INTO entries VALUES (?1,
   ifnull((SELECT at + length(body) FROM entries ORDER BY number DESC LIMIT 1), 0),
   iif(?1 = 1 + ifnull((SELECT max(number) FROM entries), 0), ?2, NULL))`
 const TRIM = 'DELETE FROM entries WHERE number <= ?'
@@ -77,9 +77,9 @@ export class LogDatabase {
     return (await this.end('strong').finally(leave)).number
   }
 
-  /** The next entries of the local file. @throws DbClusterError, ReadFailure; Error if the first entry is damaged */
-  async read(after: number, maxBytes: number): Promise<readonly Entry[]> {
-    const file = await this.#file('none')
+  /** The next entries of the local file, or of `from`. @throws DbClusterError, ReadFailure; Error if the first entry is damaged */
+  async read(after: number, maxBytes: number, from?: DatabaseFile): Promise<readonly Entry[]> {
+    const file = from ?? (await this.#file('none'))
     const rowsOf = async <Row>(sql: string, params: readonly number[]): Promise<readonly Row[]> => {
       const job = { file, statement: { sql, params }, limits: READ_LIMITS }
       return JSON.parse((await withDeadline((deadline) => this.#components.reader.read(job, deadline))).rows) as Row[]

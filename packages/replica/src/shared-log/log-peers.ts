@@ -2,20 +2,36 @@ import {
   createChecker,
   decodeMessage,
   encodeMessage,
-  SHARED_LOG_END_PROTOCOL,
   SHARED_LOG_LIMITS,
   SHARED_LOG_PROTOCOL,
+  SHARED_LOG_REQUEST_PROTOCOL,
   SharedLogPacketSchema,
+  type SharedLogRequest,
+  SharedLogRequestSchema,
 } from '@dbcluster/protocol'
-import type { Message } from '@dbcluster/shared-log'
+import type { FileOffer } from '@dbcluster/rqlite'
+import type { Entry, Message } from '@dbcluster/shared-log'
 import type { QueryNetwork } from '../components.js'
+import type { Stand } from './sleeper-host.js'
 
-const END_WITHIN_MS = 5_000
+/** The response to each type of request. */
+export interface Answers {
+  /** The writer's rqlited may be paused, so a follower's rqlited cannot read this. */
+  readonly end: number
+  readonly entries: readonly Entry[]
+  readonly compare: readonly (Stand | null)[]
+  readonly offer: FileOffer | null
+  readonly piece: Uint8Array
+}
+
+/** A node verifies the whole file for an offer, and may read the files of each sleeper for a comparison. */
+const WITHIN_MS = { end: 5_000, entries: 5_000, compare: 15_000, offer: 60_000, piece: 15_000 } as const
 
 /** What the nodes of shared logs send each other. The messages of one turn of the event loop share a packet. */
 export class LogPeers {
   readonly #network: Pick<QueryNetwork, 'notify' | 'request'>
   readonly #packets = createChecker(SharedLogPacketSchema)
+  readonly #requests = createChecker(SharedLogRequestSchema)
   readonly #waiting = new Map<string, Message[]>()
 
   constructor(network: Pick<QueryNetwork, 'notify' | 'request'>) {
@@ -32,12 +48,16 @@ export class LogPeers {
     return this.#packets.check(decodeMessage(payload)).messages
   }
 
-  /** Lets the writer read the end of a log through Raft. Its rqlited may be paused, so a follower's rqlited cannot. @throws DbClusterError */
-  async endAt(writer: string, log: string): Promise<number> {
-    const options = { timeoutMs: END_WITHIN_MS }
-    return Number(
-      decodeMessage(await this.#network.request(writer, SHARED_LOG_END_PROTOCOL, encodeMessage(log), options)),
-    )
+  /** @throws DbClusterError `INVALID_REQUEST` */
+  readRequest(payload: Uint8Array): SharedLogRequest {
+    return this.#requests.check(decodeMessage(payload))
+  }
+
+  /** @throws DbClusterError of the other node, or of the network */
+  async ask<Request extends SharedLogRequest>(peerId: string, request: Request): Promise<Answers[Request['type']]> {
+    const options = { timeoutMs: WITHIN_MS[request.type] }
+    const response = await this.#network.request(peerId, SHARED_LOG_REQUEST_PROTOCOL, encodeMessage(request), options)
+    return decodeMessage(response) as Answers[Request['type']]
   }
 
   #flush(): void {

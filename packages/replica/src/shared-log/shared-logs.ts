@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { monotonicMs } from '@dbcluster/base'
-import { type DatabaseRecord, decodeMessage, encodeMessage, isVoterOfLog, SHARED_LOG_PREFIX } from '@dbcluster/protocol'
+import { type DatabaseRecord, encodeMessage, isVoterOfLog, SHARED_LOG_PREFIX } from '@dbcluster/protocol'
 import {
   type Outcome,
   type Proposal,
@@ -9,18 +9,19 @@ import {
   type SharedLogEvent,
 } from '@dbcluster/shared-log'
 import type { DatabaseComponents } from '../components.js'
-import { notLeader } from '../failures.js'
-import { lineageKeyOf } from '../placement.js'
+import { holdersOf, lineageKeyOf } from '../placement.js'
+import { answerPeer } from './answer-peer.js'
 import type { LogDatabaseComponents } from './log-database.js'
 import { LogPeers } from './log-peers.js'
 import { Mending } from './mending.js'
 import { OpenLog, type StoredLog } from './open-log.js'
+import { salvage } from './salvage.js'
 import { SleeperHost, type SleeperHostComponents } from './sleeper-host.js'
 
 /** What the shared logs of a node work with. */
 export interface SharedLogsComponents
   extends LogDatabaseComponents,
-    Pick<DatabaseComponents, 'network'>,
+    Pick<DatabaseComponents, 'network' | 'sharedLog'>,
     Omit<SleeperHostComponents, 'logOf'> {}
 
 type LogEffect = Extract<SharedLogEffect, { readonly log: string }>
@@ -38,14 +39,17 @@ export class SharedLogs {
   #asks = 0
   #timer: { readonly atMs: number; readonly timeout: NodeJS.Timeout } | undefined
   #isStopped = false
+  /** The store was lost, and the records have not shown yet which logs may have had a mark. */
+  #lacksLogs = false
 
   constructor(components: SharedLogsComponents) {
     this.#components = components
     this.#peers = new LogPeers(components.network)
     this.sleepers = new SleeperHost({ ...components, logOf: (name) => this.#logs.get(name)?.id })
-    this.#mending = new Mending({ ...components, sleepers: this.sleepers })
+    this.#mending = new Mending({ ...components, sleepers: this.sleepers, peers: this.#peers })
+    const { keptBytes } = components.sharedLog
     this.#core = new SharedLogCore(
-      { peerId: components.network.peerId, run: randomBytes(8).toString('hex') },
+      { peerId: components.network.peerId, run: randomBytes(8).toString('hex'), ...(keptBytes && { keptBytes }) },
       {
         sleeperOf: (name) => this.sleepers.sleeperOf(name),
         isPast: (delta) => this.sleepers.isPast(delta),
@@ -57,7 +61,10 @@ export class SharedLogs {
 
   /** Opens the stored logs. Call it before the coordinator starts a replica, because their marks guard that. */
   start(): void {
-    const { state = {} } = this.#components.replicas.sleepers.stored()
+    const { replicas, logger } = this.#components
+    const { state = {}, isLost } = replicas.sleepers.stored()
+    if (isLost) logger.warn('The store of the writes to sleeping replicas is damaged, missing, or an older copy')
+    this.#lacksLogs = isLost
     for (const [id, stored] of Object.entries(state as Record<string, StoredLog>)) this.#open(id, stored)
   }
 
@@ -74,13 +81,15 @@ export class SharedLogs {
     for (const record of coordinator.records(SHARED_LOG_PREFIX)) {
       const [{ name, established, deleted }, open] = [record, this.#logs.get(record.name)]
       if (open !== undefined) {
-        if (!open.isLost && hasEnded(record, open)) open.lose()
+        if (!open.isLost && hasEnded(record, open.id)) open.lose()
       } else if (established && !deleted && isVoterOfLog(name, network.peerId)) {
-        const voters = (coordinator.roster?.members ?? []).map(({ peerId }) => peerId)
-        const stored = { name, voters: voters.filter((peerId) => isVoterOfLog(name, peerId)) }
-        if (stored.voters.length === record.decree.replicationFactor) this.#open(idOf(record), stored)
+        // A voter may have left the roster, or have no replica yet.
+        const known = [...(coordinator.roster?.members ?? []), ...record.decree.replicas].map(({ peerId }) => peerId)
+        const voters = [...new Set([...known, ...holdersOf(record)])].filter((peerId) => isVoterOfLog(name, peerId))
+        if (voters.length === record.decree.replicationFactor) this.#open(idOf(record), { name, voters })
       }
     }
+    this.#lacksLogs = false
   }
 
   /** The open log with this name. */
@@ -90,7 +99,7 @@ export class SharedLogs {
 
   /** Whether this node has any log. Without one, no replica here has a pledge. */
   get isUsed(): boolean {
-    return this.#logs.size > 0
+    return this.#logs.size > 0 || this.#lacksLogs
   }
 
   /** Whether a loaded sleeper has a pledge, and so probably takes writes now. No rule of safety may rely on this. */
@@ -105,12 +114,20 @@ export class SharedLogs {
 
   /** Whether a replica may be held for a copy: its deltas are folded, and no pledge binds it (S5). */
   mayHold(name: string): boolean {
-    return !this.isUsed || (this.sleepers.sleeperOf(name)?.files.frames === 0 && !this.#core.isBound(name))
+    if (!this.isUsed) return true
+    return this.sleepers.sleeperOf(name)?.files.frames === 0 && !this.#core.isBound(name) && !this.#lacksMark(name)
   }
 
   /** Takes the pledges of a replica back, before it starts or is held (S5). @returns whether it may go on */
   release(name: string): Promise<boolean> {
     return this.#ask('releaseAsked', name)
+  }
+
+  /** Takes the place of a release if an operator recovers the database from this replica. Never rejects. */
+  async salvage(name: string): Promise<void> {
+    const { sleep } = (await this.sleepers.standOf(name, true).catch(() => undefined)) ?? {}
+    const log = sleep && this.#logs.get(sleep.log)
+    if (log?.isLost === false) await salvage({ ...this.#components, sleepers: this.sleepers }, log, name)
   }
 
   /** Waits until a replica has all deltas that rest on its pledges (S8). @returns false if its file stays in doubt */
@@ -130,28 +147,49 @@ export class SharedLogs {
     this.#dispatch({ type: 'received', from, messages })
   }
 
-  /** Handles a request on `SHARED_LOG_END_PROTOCOL`. Accept it from members only. @throws DbClusterError `NOT_LEADER` */
-  async handleEnd({ payload }: { readonly payload: Uint8Array }): Promise<Uint8Array> {
-    const id = String(decodeMessage(payload))
-    const log = this.#byId(id)
-    if (log === undefined || log.isLost) throw notLeader(id)
-    return encodeMessage(await log.database.provenEnd())
+  /** Handles a request on `SHARED_LOG_REQUEST_PROTOCOL`. Accept it from members only. @throws DbClusterError */
+  async handle({ payload }: { readonly payload: Uint8Array }): Promise<Uint8Array> {
+    const { coordinator, replicas } = this.#components
+    const byId = (id: string): OpenLog | undefined => this.#byId(id)
+    const hasStopped = (id: string): boolean =>
+      byId(id) === undefined
+        ? hasEnded(coordinator.record(nameOf(id)), id)
+        : byId(id)?.isLost === true && this.#core.hasStopped(id)
+    const components = { replicas, sleepers: this.sleepers, byId, hasStopped }
+    return encodeMessage(await answerPeer(components, this.#peers.readRequest(payload)))
   }
 
   #open(id: string, stored: StoredLog): void {
-    const log = new OpenLog(this.#components, { id, stored }, (event) => this.#dispatch(event))
+    const own = { peers: this.#peers, dispatch: this.#dispatch.bind(this), isIdle: () => this.#core.isIdle(id) }
+    const log = new OpenLog(
+      { ...this.#components, ...own },
+      { id, stored: this.#lacksLogs ? { ...stored, unknown: 'mark' } : stored },
+    )
     this.#logs.set(stored.name, log)
     log.open()
   }
 
+  /** Whether a loaded sleeper may have a pledge that the core does not know of (S6). */
+  #lacksMark(name: string): boolean {
+    const id = this.sleepers.sleeperOf(name)?.log
+    return this.#lacksLogs || (id !== undefined && this.#byId(id)?.stored.unknown === 'mark')
+  }
+
   #byId(id: string): OpenLog | undefined {
-    const log = this.#logs.get(id.slice(0, id.indexOf('/')))
+    const log = this.#logs.get(nameOf(id))
     return log?.id === id ? log : undefined
   }
 
   async #ask(type: 'releaseAsked' | 'currentAsked', name: string): Promise<boolean> {
-    if (!this.isUsed) return true
-    const ask = (): Promise<boolean> => this.#expect((id) => ({ type, id, name }))
+    // A running replica has no pledge, and its restart must not wait for its other tasks.
+    if (!this.isUsed || this.#components.replicas.get(name) !== undefined) return true
+    const ask = async (refused: unknown): Promise<boolean> => {
+      if (refused === 'notAsleep') return true
+      if (refused === 'damage') this.sleepers.reportDamage(name)
+      // The core would take such a replica for free, though it cannot append what it has pledged for. A start finds the damage too.
+      if (refused !== undefined) return refused === 'damage' && type === 'releaseAsked'
+      return !this.#lacksMark(name) && this.#expect<boolean>((id) => ({ type, id, name }))
+    }
     return this.sleepers.whileLoaded(name, ask).catch(() => false)
   }
 
@@ -194,14 +232,13 @@ export class SharedLogs {
       case 'sendEntry':
         return { type: 'entrySent', log, number: effect.entry.number, result: await database.send(effect.entry) }
       case 'readEntries': {
-        const entries = await database.read(effect.after, effect.maxBytes).catch((error: unknown) => {
-          this.#components.logger.debug('A shared log was not read', { log, error: String(error) })
-          return []
-        })
+        const entries = await open.read(effect.after, effect.maxBytes)
+        // At a start of the node, the replica of this name may be that of the next log.
+        if (!open.isLost && hasEnded(this.#components.coordinator.record(database.name), log)) open.lose()
         return { type: 'entriesRead', log, entries }
       }
       case 'readEnd':
-        return { type: 'endRead', log, number: await this.#readEnd(open).catch(() => undefined) }
+        return { type: 'endRead', log, number: await open.readEnd() }
       case 'appendDeltas':
         await this.sleepers.append(effect.deltas)
         return { type: 'deltasAppended', log }
@@ -212,10 +249,13 @@ export class SharedLogs {
         open.stored = { ...open.stored, progress: effect.progress }
         return { type: 'synced', log, ok: await this.#sync() }
       case 'mendReplicas':
-        await this.#mending.mend(effect.replicas)
+        await this.#mending.mend(open, effect.replicas)
         return { type: 'replicasMended', log }
-      case 'catchUp':
-        return { type: 'caughtUp', log, ok: await this.#mending.catchUp(open, effect.isFinal) }
+      case 'catchUp': {
+        const ok = await this.#mending.catchUp(open, effect.isFinal)
+        if (ok) open.stored = { ...open.stored, unknown: undefined }
+        return { type: 'caughtUp', log, ok }
+      }
       case 'wakeLog':
         return void database.wake()
       case 'logEnded':
@@ -225,17 +265,12 @@ export class SharedLogs {
     }
   }
 
-  async #readEnd({ id, writer, database }: OpenLog): Promise<number | undefined> {
-    if (writer === undefined) return void database.wake()
-    return writer === this.#components.network.peerId ? database.provenEnd() : this.#peers.endAt(writer, id)
-  }
-
   /** Makes all appended deltas durable, and then the marks and the progress of all logs. */
   async #sync(): Promise<boolean> {
     const { replicas, logger } = this.#components
     const state = Object.fromEntries([...this.#logs.values()].map(({ id, stored }) => [id, stored]))
     try {
-      await replicas.sleepers.sync(state)
+      for (const name of (await replicas.sleepers.sync(state)).failed) this.sleepers.reportDamage(name)
       return true
     } catch (error) {
       logger.warn('The writes to sleeping replicas could not be synced; it is tried again', { error: String(error) })
@@ -246,8 +281,11 @@ export class SharedLogs {
 
 const idOf = (record: DatabaseRecord): string => `${record.name}/${record.decree.generation}/${lineageKeyOf(record)}`
 
-/** Whether a record shows the end of an open log. An older record shows nothing. */
-const hasEnded = (record: DatabaseRecord, { id }: OpenLog): boolean => {
+const nameOf = (id: string): string => id.slice(0, id.indexOf('/'))
+
+/** Whether a record shows the end of a log. An older record shows nothing. */
+const hasEnded = (record: DatabaseRecord | undefined, id: string): boolean => {
+  if (record === undefined) return false
   const [generation, own] = [record.decree.generation, Number(id.split('/')[1])]
   return generation > own || (generation === own && (record.deleted || (record.established && idOf(record) !== id)))
 }
