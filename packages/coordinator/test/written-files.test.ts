@@ -47,6 +47,14 @@ describe('a replica that has taken deltas', () => {
     expect(after?.id).not.toBe(before?.id)
   })
 
+  test('is compared again after a copy, although it never runs', () => {
+    drain()
+    write('ABD', { lastIndex: 12, lastTerm: 9 })
+    node('A').dispatch({ type: 'asked', askId: 'scrub', request: { kind: 'verify', name: NAME, scrub: 'now' } })
+    cluster.run()
+    expect([placed(), node('A').all('hashContent').at(-1)?.at]).toEqual(['ABD', { index: 12, term: 9 }])
+  })
+
   test('is not held while a pledge binds it', () => {
     node('B').isBound = true
     drain()

@@ -98,8 +98,9 @@ export const comparisonOf = (
 const positionOf = (pass: ReconcileContext): Position | undefined => {
   const { replica, saved, placed, stopped } = pass
   if (placed.length < 2 || pass.own === undefined || pass.own.damage !== undefined) return undefined
-  // A copy and its source must not outvote a third replica. They were compared before the copy.
-  if (stopped !== undefined) return saved.copied ? undefined : { index: stopped.lastIndex, term: stopped.lastTerm }
+  // A copy and its source must not outvote a third replica. They were compared before the copy, and are again after a write.
+  const isAsCopied = (saved.copied?.term ?? 0) > (stopped?.lastTerm ?? 0)
+  if (stopped !== undefined) return isAsCopied ? undefined : { index: stopped.lastIndex, term: stopped.lastTerm }
   if (replica.phase !== 'up' || saved.role !== undefined) return undefined
   const announced = [pass.own, ...comparedStates(pass)].flatMap(({ comparesAt }) => comparesAt ?? [])
   return announced.reduce((a, b) => (b.index > a.index ? b : a), { index: 0, term: 0 })
