@@ -219,6 +219,19 @@ describe('a database that lost its majority', () => {
     expect(node.core.table.database(NAME)?.placement).toMatchObject({ recovery: 1, epoch: 99 })
   })
 
+  test('publishes its recovery at once after a restart, before a short hibernation timeout can end the run', () => {
+    const { cluster, raft } = start()
+    lose(cluster, raft)
+    recover(cluster, true)
+    const { placement: _, ...record } = recordAt(cluster, 'NodeB')
+    cluster.drop('NodeA')
+    const node = restart(cluster, 'NodeB', {}, record)
+    for (let left = 200; left > 0 && node.core.parts.replicas.get(NAME)?.process !== 'ready'; left -= 1)
+      cluster.pass(50)
+    cluster.pass(200)
+    expect(node.core.table.database(NAME)?.placement).toMatchObject({ recovery: 1 })
+  })
+
   test('comes up to tell the others, though they sleep in the lineage that was given up', () => {
     const { cluster, raft } = start()
     lose(cluster, raft)

@@ -111,7 +111,8 @@ export const onReady = (pass: ReconcileContext, recovery?: number): void => {
   pass.become({ process: 'ready', processSinceMs: nowMs, actAtMs: NEVER })
   if (saved.role === 'warm') return
   pass.become({ failures: 0, hasMoved: false, takesName: false, wakingSinceMs: undefined, checkAtMs: nowMs })
-  pass.watch({ pollAtMs: replica.wakingSinceMs === undefined ? 0 : nowMs + FIRST_POLL_MS })
+  // Only a poll publishes a recovery. With a short `hibernation_timeout`, each run would end before a delayed one.
+  pass.watch({ pollAtMs: replica.wakingSinceMs === undefined || pass.isAhead ? 0 : nowMs + FIRST_POLL_MS })
   pass.report({ status: 'active' })
   if (pass.integrity.wokeUnverified) wantComparison(pass)
   if (replica.wakingSinceMs !== undefined)
