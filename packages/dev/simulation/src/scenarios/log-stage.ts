@@ -24,8 +24,9 @@ export const worldOf =
   }
 
 /** Starts all nodes with shared logs, and creates sleeping databases. */
-export const begin = (stage: Stage, names = NAMES): SharedWorld => {
+export const begin = (stage: Stage, names = NAMES, config: Partial<SharedWorld['config']> = {}): SharedWorld => {
   const shared = new SharedWorld(stage.world)
+  Object.assign(shared.config, config)
   stage.world.boot(stage.world.nodes.length)
   stage.clients.wakes = false
   createAll(stage, names)

@@ -90,17 +90,39 @@ const wakeWithoutDeltas = (cast: Cast): void => {
   }
 }
 
-const TRAPS = [wakeBehindTheWriter, returnAsWriter, wakeWithoutDeltas]
+/** The writer freezes or is cut off with an entry on its way, which arrives when another node leads. */
+const strandAnEntry = (cast: Cast): void => {
+  const { stage, log, writer, allies, others } = cast
+  const { world } = stage
+  const stranded: (() => void)[] = []
+  write(cast, 2)
+  log.stranded = stranded
+  write(cast, 1)
+  log.stranded = undefined
+  log.favourite = allies[0]
+  if (world.random.chance(0.3)) writer.pause()
+  else for (const { peerId } of [...allies, ...others]) world.network.block(writer.peerId, peerId)
+  for (const arrive of stranded) world.schedule.after(world.random.between(50, world.random.pick([300, 5_000])), arrive)
+  for (let round = 0; round < 6; round += 1) {
+    log.wake()
+    world.run(1_000)
+  }
+  write({ ...cast, writer: log.favourite ?? writer }, 2)
+}
+
+const TRAPS = [wakeBehindTheWriter, returnAsWriter, wakeWithoutDeltas, strandAnEntry]
 
 export const logTraps: Scenario = {
   name: 'log-traps',
-  about: 'replicas wake behind the writer or without its deltas, and a node that has missed entries becomes the writer',
+  about:
+    'replicas wake behind the writer or without its deltas, a writer loses sight of its entry, and a node that has missed entries becomes the writer',
   heals: false,
   world: worldOf([3, 3, 5], 0, false),
   play: (stage) => {
     const { world, registers, faults } = stage
     const { random } = world
-    const shared = begin(stage, [...NAMES, 'app_filler'])
+    // The traps need pledges that stand.
+    const shared = begin(stage, [...NAMES, 'app_filler'], { shiftIdleMs: 5_000, pledgesMax: 100 })
     registers.query('app_filler', 'write')
     world.run(7_000)
     for (const name of NAMES) {

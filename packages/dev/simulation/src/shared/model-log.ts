@@ -47,6 +47,8 @@ export class ModelLog {
   isAwake = false
   /** If set, this node takes the lead as soon as it can. */
   favourite: SimNode | undefined
+  /** If set, requests get no response, and arrive only when a scenario calls them. */
+  stranded: (() => void)[] | undefined
   readonly #init: ModelLogInit
   #leader: Member | undefined
   #usedMs = 0
@@ -107,6 +109,7 @@ export class ModelLog {
     const unrest = this.#init.unrest()
     this.wake()
     if (this.#leaderFor(node) === undefined) return void schedule.after(random.between(1, 50), () => done('unsent'))
+    if (this.stranded?.push(() => this.#arrive(entry))) return void schedule.after(500, () => done('unknown'))
     const isLate = random.chance(unrest)
     if (isLate && random.chance(0.8)) schedule.after(random.between(0, 6_000), () => this.#arrive(entry))
     const isSilent = isLate || random.chance(unrest)

@@ -205,8 +205,8 @@ const FAULTS: readonly (readonly [name: string, breaks: string, scenario: string
   ['S9: a node counts for a delta that it lacks', 'I4 ', 'log-traps', 1, changeReceived((message) => (message.type === 'report' ? { ...message, lacks: [] } : undefined))],
   ['S9: deltas count before they are synced', 'I4 ', 'log-storm', 1, skip('sync the WALs')],
   ['S9: an absent node pins the log', 'I10 log', 'log-absence', 1, () => ({ host: () => ({ bytesOf: () => 0 }) })],
-  ['I15: a write without a response counts as failed', 'I15 ', 'log-storm', 1, unknownMeansFailed],
-  ['a fold hides that the voters of a copy are not written yet', 'I', 'log-copies', 1, skip('take copied voters')],
+  ['I15: a write without a response counts as failed', 'I15 ', 'log-traps', 19, unknownMeansFailed],
+  ['a fold hides that the voters of a copy are not written yet', 'I3 old voters', 'log-copies', 1, skip('take copied voters')],
   ['a recovery ignores the deltas in the log', 'I4 lost write', 'log-recovery', 1, skip('salvage the log')],
 ]
 

@@ -167,9 +167,17 @@ export class SharedSleepers implements Sleepers {
       // Until the new lineage is on disk, the replica is a sleeper whose pledges stand.
       this.#around.world.schedule.after(0, () => {
         if (isRecovery && sleeper !== undefined) sleeper.directory.stopRecord = stopRecord
+        if (!isRecovery && sleeper !== undefined) this.#checkVoters(name, sleeper)
         this.#around.ledger.checkExposure()
       })
     })
+  }
+
+  /** A replica that has started has the voters of its sleep, also after a copy. */
+  #checkVoters(name: string, { directory, voters }: HostedSleeper): void {
+    const own = directory.log.voters.map(({ id }) => id).sort()
+    if (directory.stopRecord === undefined && own.join() !== voters.join())
+      this.#around.world.monitor.fail('I3 old voters', `${name} starts as ${directory.raftId} with the voters [${own}]`)
   }
 
   /** The survivor of a recovery takes all that its node has stored of the log, which may have no leader. */
