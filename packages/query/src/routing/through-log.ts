@@ -47,11 +47,16 @@ export const throughLog = async (
   try {
     return { result: await local.run(route), servedBy: writer, wokeMs: 0 }
   } catch (thrown) {
-    const { declined, detail } = toDbClusterError(thrown).details ?? {}
+    const error = toDbClusterError(thrown)
+    const hasEnded = error.details?.fate === 'rolledBack'
+    const { declined, detail } = (hasEnded ? toDbClusterError(error.cause) : error).details ?? {}
     if (typeof declined !== 'string') throw thrown
     sharedLog.countWake(declined)
     node.logger.debug('A request wakes its database', { database: record.name, declined, detail })
-    return undefined
+    if (!hasEnded) return undefined
+    // The next attempt of the transaction would end in the same way, unless the database is awake by then.
+    await gates.pass(record.name, deadline.signal).catch(() => undefined)
+    throw error
   } finally {
     leave()
   }

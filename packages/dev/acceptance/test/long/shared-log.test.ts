@@ -118,6 +118,19 @@ test('a write that only rqlited can run wakes its database', async () => {
   expect(await rowsAt(cluster, 0, 'open')).toEqual([1, 2])
 })
 
+test('an open transaction that only rqlited can commit is rolled back, and succeeds when it is repeated', async () => {
+  await makeSleeper('large')
+  const run = async (): Promise<unknown> => {
+    const statements = [{ sql: 'INSERT INTO rows VALUES (1, zeroblob(5000000))' }]
+    const { transaction = '' } = await cluster.ask(1, { op: 'interact', database: 'large', statements })
+    return cluster.ask(1, { op: 'interact', database: 'large', transaction, statements: [], end: 'commit' })
+  }
+  await expect(run()).rejects.toMatchObject({ code: 'TRANSACTION_NOT_FOUND', details: { fate: 'rolledBack' } })
+  await allActive(cluster, 1, 'large')
+  await run()
+  expect(await rowsAt(cluster, 0, 'large')).toEqual([1])
+})
+
 test('the WAL is folded while writes go on', async () => {
   await makeSleeper('folded')
   const filled = (n: number) => execute(n % 3, 'folded', `INSERT INTO rows VALUES (${n}, zeroblob(100000))`)
