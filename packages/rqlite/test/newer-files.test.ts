@@ -79,7 +79,7 @@ test.each([
 test('an offer keeps its content while its source takes deltas and is folded', async () => {
   await write(insert('a', 2_500_000))
   await source.sleepers.fold(NAME)
-  const { lastIndex } = await write("UPDATE t SET v = v || 'b'")
+  const { lastIndex } = await write(insert('b'))
   const [offered, rows] = [await offer(), writer.rows]
   await write("UPDATE t SET v = 'c' || v")
   await source.sleepers.fold(NAME)

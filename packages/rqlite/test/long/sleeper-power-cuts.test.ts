@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeEach, expect, test } from '@jest/globals'
-import type { ReplicaHost } from '../../src/index.js'
+import type { FileOffer, ReplicaHost } from '../../src/index.js'
 import { endRecordings, type Moment, record } from '../support/recorded-disk.js'
 
 const { linkSync, mkdtempSync, readFileSync, rmSync } = await import('node:fs')
@@ -67,12 +67,15 @@ const FAILURES = {
   'a power cut that keeps some writes': (count: number) => Math.floor(random() * count),
 }
 
-const expectWholeAt = async (moments: readonly Moment<Promised>[]): Promise<void> => {
+const expectAt = async <Note>(
+  moments: readonly Moment<Note>[],
+  check: (dataDir: string, note: Note) => Promise<void>,
+): Promise<void> => {
   for (const [at, { step, note, restore }] of moments.entries())
     for (const [failure, choose] of Object.entries(FAILURES)) {
       const left = join(top, 'left')
       restore(left, choose)
-      await expectWhole(left, note).catch((cause: Error) => {
+      await check(left, note).catch((cause: Error) => {
         throw new Error(`seed ${SEED}, ${failure} after step ${at} (${step}): ${cause.message}`, { cause })
       })
       rmSync(left, { recursive: true })
@@ -111,8 +114,8 @@ const recordLife = async (host: ReplicaHost, dataDir: string): Promise<readonly 
   return record(dataDir, () => promised, life)
 }
 
-const newSleeper = async (): Promise<[ReplicaHost, string]> => {
-  const dataDir = join(top, 'data')
+const newSleeper = async (place = 'data'): Promise<[ReplicaHost, string]> => {
+  const dataDir = join(top, place)
   await raiseLevel(dataDir)
   const host = hostOn(dataDir, binary)
   await host.newReplicas.write(loneReplica())
@@ -127,7 +130,7 @@ test('after a kill or a power cut at any operation, a sleeper is whole, and has 
   const moments = await recordLife(host, dataDir)
   expect(moments.length).toBeGreaterThan(100)
   expect(readFileSync(seed).equals(before)).toBe(true)
-  await expectWholeAt(moments)
+  await expectAt(moments, expectWhole)
 }, 300_000)
 
 test('a power cut while a restarted node finishes a killed fold loses nothing either', async () => {
@@ -137,5 +140,32 @@ test('a power cut while a restarted node finishes a killed fold loses nothing ei
   committed?.restore(killed, FAILURES['a kill'])
   expect(readFileSync(join(killed, NAME, 'stopped.json'), 'utf8')).toContain('folding')
   const finish = async (): Promise<void> => void (await positionOf(hostOn(killed, binary).sleepers.position(NAME)))
-  await expectWholeAt(await record(killed, () => committed?.note as Promised, finish))
+  await expectAt(await record(killed, () => committed?.note as Promised, finish), expectWhole)
+}, 300_000)
+
+test('a sleeper that takes a newer file has its own rows or the newer ones, wherever it is interrupted', async () => {
+  const [[source], [host, dataDir]] = [await newSleeper('source'), await newSleeper()]
+  const writer = new Writer(host.file(NAME), top)
+  const of = await appendAll([source, host], writer, [CREATE, insert('a', 9_000)], 2)
+  rowsAt.set(of.lastIndex, writer.rows)
+  await host.sleepers.sync(1)
+  const { lastIndex } = await appendAll([source], writer, ['DELETE FROM t', insert('b', 20_000)], 3)
+  rowsAt.set(lastIndex, writer.rows)
+  const offer = (await source.sleepers.offer(NAME, of)) as FileOffer
+  let promised = of.lastIndex
+  const take = async (): Promise<void> => {
+    const fetchPiece = (offset: number) => source.sleepers.readOffer(offer.id, offset)
+    promised = (await positionOf(host.sleepers.takeNewer(NAME, { of, offer, fetchPiece }))).lastIndex
+  }
+  const moments = await record(dataDir, () => promised, take)
+  expect(moments.at(-1)?.note).toBe(lastIndex)
+  await expectAt(moments, async (left, atLeast) => {
+    const restarted = hostOn(left, binary)
+    const position = await positionOf(restarted.sleepers.position(NAME))
+    expect(position.lastIndex).toBeGreaterThanOrEqual(atLeast)
+    const { checksum: _, ...findings } = (await restarted.integrity.verify({ name: NAME, stopped: of })) ?? {
+      damage: 'none',
+    }
+    expect([findings, rowsIn(restarted.file(NAME))]).toEqual([{}, rowsAt.get(position.lastIndex)])
+  })
 }, 300_000)
