@@ -130,7 +130,6 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     onRequest: metrics.rqlitedRequest,
     readRows: (file, sql) => reader.hiddenRows(file, sql),
     releaseFile: (path) => Promise.all([reader.release(path), serving?.release(path), query.releaseFile(path)]),
-    endTasks: (path) => query.sharedLogs.endTasks(path),
     beforeLeavingSleep: (name, isRecovery) => query.sharedLogs.beforeLeavingSleep(name, isRecovery),
     betweenViews: (path, isRequired, take) =>
       reader.views.checkpoint(path, isRequired, () => query.pageLogs.duringCheckpoint(path, take)),

@@ -11,6 +11,9 @@ import { shareLogEnds } from './log-ends.js'
 /** A node responds when it has stored its own segment of those databases. */
 const REPORT_WITHIN_MS = 5_000
 
+/** If databases never fall asleep by themselves, a written sleeper rests after this time. */
+const QUIET_MS = 5 * 60_000
+
 interface Parts extends Pick<NodeBackupsComponents, 'clock' | 'copies' | 'logger' | 'peerId'> {
   readonly coordinator: Coordinator
   readonly network: Network
@@ -22,7 +25,10 @@ interface Parts extends Pick<NodeBackupsComponents, 'clock' | 'copies' | 'logger
 }
 
 /** The backups and the history of a node; undefined if it has no store. */
-export const openBackups = async ({ node, backup }: NodeConfig, parts: Parts): Promise<Backups | undefined> => {
+export const openBackups = async (
+  { node, backup, database }: NodeConfig,
+  parts: Parts,
+): Promise<Backups | undefined> => {
   if (backup === undefined) return undefined
   const { query, binary, logs, network, ...shared } = parts
   const backups = await createNodeBackups(
@@ -37,6 +43,13 @@ export const openBackups = async ({ node, backup }: NodeConfig, parts: Parts): P
       isUp: (peerId) => network.health(peerId).state === 'healthy',
       checkRoom: checkFreeSpace,
       readSecretFile,
+      sleeperWrites: {
+        quietMs: database.hibernationTimeoutMs || QUIET_MS,
+        onDelta: (listener) => query().sharedLogs.onDelta(listener),
+        lastIndexOf: (name) => shared.coordinator.ownReplica(name).stopped?.lastIndex,
+        writerOf: (name) => query().sharedLogs.writerOf(name),
+        confirmWriter: (name) => query().sharedLogs.confirmWriter(name),
+      },
       history: {
         logs,
         removedReplicas: shared.removedReplicas,

@@ -1,4 +1,5 @@
 import { dirname, join } from 'node:path'
+import { monotonicMs } from '@dbcluster/base'
 import { effectiveReplicas, settingValuesOf } from '@dbcluster/metadata'
 import {
   type CopyPosition,
@@ -20,6 +21,7 @@ import type { Subject } from './schedule/backup-plan.js'
 import { type MetadataChange, MetadataFollower } from './schedule/metadata-follower.js'
 import { StoredSleepers } from './schedule/stored-sleepers.js'
 import { beganEmpty, isAsleep, subjectsOf } from './schedule/subjects-of.js'
+import { type SleeperWrites, WrittenSleepers } from './schedule/written-sleepers.js'
 import { KnownStore } from './store/known-store.js'
 import { recallStore } from './store/store-identity.js'
 import { earlierEntriesOf } from './upgrader.js'
@@ -91,6 +93,7 @@ export interface NodeBackupsComponents
   /** Whether another member answers its health checks. */
   isUp(peerId: string): boolean
   readonly history: HistoryComponents
+  readonly sleeperWrites: SleeperWrites
 }
 
 /** Opens the store, and connects {@link Backups} to a node. @throws DbClusterError `KEY_MISSING`, `KEY_INVALID` */
@@ -103,6 +106,8 @@ export const createNodeBackups = async (
   const ended = async (): Promise<readonly Subject[]> =>
     (await removedReplicas.list()).map((replica) => subjectOfRemoved(replica, coordinator.record(replica.name)))
   const follower = new MetadataFollower(peerId, () => coordinator.databases(''))
+  const written = new WrittenSleepers(components.sleeperWrites, monotonicMs)
+  follower.follow(written)
   coordinator.onChanged((change) => follower.onChange(change))
   const version = { sqlite_version: components.history.sqliteVersion }
   const opened = await openBackupStore(store, components)
@@ -140,6 +145,7 @@ export const createNodeBackups = async (
         const record = coordinator.record(database)
         if (record === undefined) return undefined
         if (endedCluster !== undefined) return copyEnded(components, { record, endedCluster }, { file, signal })
+        if (written.follows(database)) return undefined
         const state = await components.copyWhole(database, { to: file, signal, ...(asImage && { asImage }) })
         if (state === undefined) return undefined
         const isImage = asImage === true && (state.isImage === true || state.asleepSinceRun !== undefined)
@@ -150,7 +156,7 @@ export const createNodeBackups = async (
         const record = coordinator.record(database)
         return record?.decree.seed === seed ? { ...aboutOf(record, settingValuesOf(record)), ...version } : undefined
       },
-      history: history && historySourceOf(components, ended),
+      history: history && historySourceOf(components, ended, written),
       generationOf: (database) => coordinator.record(database)?.decree.generation,
       isAsleep: (database) => isAsleep(coordinator.record(database)),
       checkCopy: (file, signal) => copies.checkCopy(file, { signal }),
@@ -183,11 +189,14 @@ const subjectOfRemoved = ({ name, ...replica }: RemovedReplica, record: Database
 const historySourceOf = (
   { coordinator, history, peerId, clock, confirmAsleep }: NodeBackupsComponents,
   ended: HistorySource['ended'],
+  written: WrittenSleepers,
 ): HistorySource => {
   const follower = new MetadataFollower(peerId, () => coordinator.databases(''), clock.nowMs)
+  follower.follow(written)
   coordinator.onChanged((change) => follower.onChange(change))
   return {
     ...history,
+    logs: written.logsOf(history.logs),
     ended,
     changes: () => follower.takeChanges(),
     peersOf: (name) => {

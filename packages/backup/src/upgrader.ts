@@ -6,7 +6,7 @@
  * | 0.1.0 | backups without a note, and records without `stored_bytes` |
  * | 0.4.0 | records of backups without `key` and `position`, records of networks without `name`, and empty marks |
  * | 0.5.0 | records of networks without `replaced` |
- * | 0.6.0 | unencrypted entries beside encrypted ones, without an allowance |
+ * | 0.6.0 | unencrypted entries beside encrypted ones, without an allowance; rows of `backup-sleepers.json` without a last index |
  *
  * All other additions need no conversion: today's records may lack those fields too, and segments have kept their form.
  */
@@ -109,3 +109,6 @@ export const earlierEntriesOf = async (
   else await settle()
   return undefined
 }
+
+/** Whether a row of `backup-sleepers.json` is from a time without deltas. It is true at the first start, but must not outlast that. */
+export const lacksLastIndex = (row: readonly unknown[]): boolean => row.length === 5

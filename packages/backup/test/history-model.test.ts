@@ -3,6 +3,8 @@ import { playHistoryModel } from './suites/history-model.js'
 
 test('in random weeks of a database, each moment is restored as it was, or is a gap', () => playHistoryModel(2, 4))
 
+test('the same holds when sleepers take writes', () => playHistoryModel(1, 4, { hasDeltas: true }))
+
 test('other nodes store the first entries that a new leader lacks, while the first image waits for the store', () =>
   playHistoryModel(263, 1))
 

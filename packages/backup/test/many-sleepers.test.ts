@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, test } from '@jest/globals'
@@ -70,6 +70,19 @@ describe('after a start', () => {
     subjects[3] = { ...asleep('app_c3'), rest: 1 }
     expect(await runNode(subjects)).toEqual(['app_c3'])
     expect(await runNode(subjects, DAY_MS)).toEqual(['app_c7'])
+  })
+
+  test('a node looks up a sleeper with later deltas, also after it has trusted the file of an earlier release', async () => {
+    const subjects = NAMES.map((name) => ({ ...asleep(name), lastIndex: 1 }))
+    const rows = JSON.stringify(NAMES.map((name) => [name, [0, NETWORK, 0, 'a', null]]))
+    writeFileSync(file, rows)
+    await new StoredSleepers(file, logger).load()
+    expect(existsSync(file)).toBe(false)
+    writeFileSync(file, rows)
+    expect(await runNode(subjects)).toEqual([])
+    subjects[3] = { ...asleep('app_c3'), lastIndex: 3 }
+    expect(await runNode(subjects)).toEqual(['app_c3'])
+    expect(await runNode(subjects)).toEqual([])
   })
 
   test('a node with few sleepers looks them all up', async () => {

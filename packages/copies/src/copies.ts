@@ -28,13 +28,18 @@ export interface Copies {
    * Copies a database as it is at one moment, while its rqlited goes on writing, or has stopped.
    * @param from path of `db.sqlite`
    * @param options `betweenRequests`: while a batch is applied, the copy waits up to 3 s for its end, and then leaves it out.
-   * `asImage`: the copy keeps the data version and the WAL mode, so that later entries of the log can be replayed on it
+   * `asImage`: the copy keeps the data version and the WAL mode, so that later entries of the log can be replayed on it.
+   * `frames`: the file is that of a sleeper, and so many frames of its write-ahead log count. SQLite then opens only the copy
    * @throws DbClusterError `DISK_FULL`; the signal's reason
    */
   copyDatabase(
     from: string,
     to: string,
-    options: Cancellable & { readonly betweenRequests?: boolean; readonly asImage?: boolean },
+    options: Cancellable & {
+      readonly betweenRequests?: boolean
+      readonly asImage?: boolean
+      readonly frames?: number | undefined
+    },
   ): Promise<void>
   /**
    * Writes an image without the deleted values in its free space and its full-text indexes. `copy` is of no use afterwards.
@@ -79,13 +84,15 @@ export interface Copies {
     options: Cancellable & {
       /** Also check its indexes and read its proof, and report a malformed file instead of failing. */
       readonly isReplica?: boolean
+      /** Ignore any write-ahead log beside the file, and leave it as it is. */
+      readonly isImmutable?: boolean
     },
   ): Promise<ContentHash>
 }
 
 export const createCopies = ({ program, version }: CopiesInit): Copies => ({
-  copyDatabase: (from, to, { signal, betweenRequests = false, asImage = false }) =>
-    runJob({ type: 'copyDatabase', from, betweenRequests, asImage }, { program, to, signal }),
+  copyDatabase: (from, to, { signal, betweenRequests = false, asImage = false, frames }) =>
+    runJob({ type: 'copyDatabase', from, betweenRequests, asImage, frames }, { program, to, signal }),
   cleanCopy: (copy, to, { signal }) => runJob({ type: 'cleanCopy', copy }, { program, to, signal }),
   amendCopy: (copy, statements, { signal }) =>
     runJob({ type: 'amendCopy', copy, statements }, { program, to: copy, signal }),
@@ -100,8 +107,11 @@ export const createCopies = ({ program, version }: CopiesInit): Copies => ({
 
 const createHasher = ({ program, version }: CopiesInit): Copies['hashContent'] => {
   const spare = new SpareProcess()
-  return async (file, workplace, { signal, isReplica = false }) => {
-    const found = await runJob({ type: 'hashContent', file, isReplica }, { program, to: workplace, signal, spare })
+  return async (file, workplace, { signal, isReplica = false, isImmutable = false }) => {
+    const found = await runJob(
+      { type: 'hashContent', file, isReplica, isImmutable },
+      { program, to: workplace, signal, spare },
+    )
     return { ...found, madeBy: `dbcluster ${version}, ${found.madeBy}` }
   }
 }

@@ -28,7 +28,12 @@ export interface LoadedCopy extends ImportReport {
 
 /** The input of each kind of job. */
 export interface Jobs {
-  readonly copyDatabase: { readonly from: string; readonly betweenRequests?: boolean; readonly asImage?: boolean }
+  readonly copyDatabase: {
+    readonly from: string
+    readonly betweenRequests?: boolean
+    readonly asImage?: boolean
+    readonly frames?: number | undefined
+  }
   readonly cleanCopy: { readonly copy: string }
   readonly amendCopy: { readonly copy: string; readonly statements: readonly string[] }
   readonly writeOut: {
@@ -49,7 +54,7 @@ export interface Jobs {
   }
   readonly checkCopy: { readonly file: string }
   readonly countCopy: { readonly file: string; readonly withHidden?: boolean | undefined }
-  readonly hashContent: { readonly file: string; readonly isReplica?: boolean }
+  readonly hashContent: { readonly file: string; readonly isReplica?: boolean; readonly isImmutable?: boolean }
 }
 
 /** The value that each kind of job returns. A job may also create a file. */

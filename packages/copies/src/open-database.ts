@@ -26,9 +26,12 @@ export const openDatabase = (path: string, options: DatabaseSyncOptions = {}): D
   return database
 }
 
+/** The name under which SQLite takes no locks on a file, and ignores its write-ahead log. */
+export const immutable = (path: string): string => `${pathToFileURL(path).href}?immutable=1`
+
 /** Opens a file that nobody writes, and that may be hostile. It needs no locks, and no log beside it. */
 export const openCopy = (path: string, { defensive = false } = {}): Database => {
-  const database = openDatabase(`${pathToFileURL(path).href}?immutable=1`, { readOnly: true, defensive })
+  const database = openDatabase(immutable(path), { readOnly: true, defensive })
   database.exec('PRAGMA trusted_schema = OFF')
   return database
 }

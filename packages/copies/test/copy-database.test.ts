@@ -1,4 +1,4 @@
-import { utimesSync, writeFileSync } from 'node:fs'
+import { copyFileSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals'
 import { copyLog } from '../src/copy/copy-log.js'
@@ -44,6 +44,27 @@ it('copies, checks and exports a database with a trigger on a table that is name
   await copies.checkCopy(copy, { signal })
   await copies.writeOut({ copy, to: workshop.path('out.sqlite'), format: 'sqlite' }, { signal })
   expect(workshop.rows('out.sqlite', "SELECT body FROM notes('word')")).toEqual([['word']])
+})
+
+it('copies the first frames of a sleeper, changes none of its files, and refuses a damaged frame', async () => {
+  const { copies, signal } = workshop
+  const [live, from] = [workshop.path('live.sqlite'), workshop.path('asleep.sqlite')]
+  const writer = openDatabase(live)
+  writer.exec('PRAGMA journal_mode = wal; PRAGMA wal_autocheckpoint = 0; CREATE TABLE t (a); INSERT INTO t VALUES (1)')
+  const frames = Math.floor(statSync(`${live}-wal`).size / 4_096)
+  writer.exec('INSERT INTO t VALUES (2)')
+  for (const end of ['', '-wal']) copyFileSync(`${live}${end}`, `${from}${end}`)
+  writer.close()
+  const log = readFileSync(`${from}-wal`)
+  await copies.copyDatabase(from, workshop.path('copy.sqlite'), { signal, frames })
+  expect(workshop.rows('copy.sqlite', 'SELECT CAST(a AS TEXT) FROM t')).toEqual([['1']])
+  await copies.hashContent(from, workshop.path('hash'), { signal, isReplica: true, isImmutable: true })
+  expect(workshop.files().filter((name) => name.startsWith('asleep'))).toEqual(['asleep.sqlite', 'asleep.sqlite-wal'])
+  expect(readFileSync(`${from}-wal`).equals(log)).toBe(true)
+
+  writeFileSync(`${from}-wal`, log.fill(7, frames * 4_096 - 100, frames * 4_096))
+  const damaged = copies.copyDatabase(from, workshop.path('damaged.sqlite'), { signal, frames })
+  await expect(damaged).rejects.toMatchObject({ code: 'NOT_REPLICA' })
 })
 
 it('notices when the log starts over while it is copied', () => {

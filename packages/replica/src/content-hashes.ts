@@ -2,8 +2,11 @@ import { randomUUID } from 'node:crypto'
 import { mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { ContentHash } from '@dbcluster/protocol'
+import type { DatabaseFile } from '@dbcluster/reader'
 import pLimit from 'p-limit'
 import type { DatabaseComponents } from './components.js'
+import { copyFile } from './copy-file.js'
+import { isSameStop, type StoppedFile } from './integrity.js'
 import type { LocalDatabases } from './local-databases.js'
 
 type Components = Pick<DatabaseComponents, 'coordinator' | 'copies' | 'replicas' | 'transfersDirectory'>
@@ -28,14 +31,15 @@ export class ContentHashes {
     this.#databases = databases
   }
 
-  /** The hash of a sleeping replica; undefined if the database wakes first. */
+  /** The hash of a sleeping replica as it is now; undefined if it wakes or takes a delta first. */
   asleep(name: string): Promise<ContentHash | undefined> {
     const { files, sleepers } = this.#databases
-    const hash = (): Promise<ContentHash | undefined> =>
-      this.#databases
-        .get(name)
-        .whileAsleep('none', async ({ file }, signal) => this.#hash((await files.verify(file)).path, signal))
-    return this.#turns(() => sleepers.withRetry(hash))
+    const asked = this.#components.coordinator.ownReplica(name).stopped
+    const task = async ({ file, stopped }: StoppedFile, signal: AbortSignal): Promise<ContentHash | undefined> =>
+      asked === undefined || isSameStop(asked, stopped)
+        ? this.#hashSleeper(await files.verify(file), signal)
+        : undefined
+    return this.#turns(() => sleepers.withRetry(() => this.#databases.get(name).whileAsleep('none', task)))
   }
 
   /**
@@ -43,24 +47,24 @@ export class ContentHashes {
    * @returns undefined if a later call for this replica has taken over
    */
   async at(name: string, at: LogPosition): Promise<ContentHash | { readonly ahead: LogPosition } | undefined> {
-    const { coordinator, replicas, transfersDirectory } = this.#components
+    const { coordinator, replicas } = this.#components
     const foreignKeys = coordinator.database(name)?.decree.foreignKeys
     if (foreignKeys === undefined) return undefined
-    const [own, directory] = [new AbortController(), join(transfersDirectory, `compare-${randomUUID()}`)]
-    const [{ signal }, to] = [own, join(directory, 'copy.sqlite')]
+    const own = new AbortController()
+    const { signal } = own
     this.#awake.get(name)?.abort()
     this.#awake.set(name, own)
     try {
-      await mkdir(directory, { recursive: true, mode: 0o700 })
-      // The copy takes no turn, because the next snapshot would pass the entry.
-      const ahead = await replicas.integrity.copyAt(name, { at, to, foreignKeys, signal })
-      return ahead === undefined ? await this.#turns(() => this.#hash(to, signal)) : { ahead }
+      return await this.#withCopy(async (to) => {
+        // The copy takes no turn, because the next snapshot would pass the entry.
+        const ahead = await replicas.integrity.copyAt(name, { at, to, foreignKeys, signal })
+        return ahead === undefined ? this.#turns(() => this.#hash(to, signal)) : { ahead }
+      })
     } catch (error) {
       if (signal.aborted) return undefined
       throw error
     } finally {
       if (this.#awake.get(name) === own) this.#awake.delete(name)
-      await rm(directory, { recursive: true, force: true })
     }
   }
 
@@ -69,8 +73,23 @@ export class ContentHashes {
     for (const work of this.#awake.values()) work.abort()
   }
 
-  #hash(file: string, signal: AbortSignal): Promise<ContentHash> {
+  /** Only a private copy can be opened with its write-ahead log. */
+  #hashSleeper(file: DatabaseFile, signal: AbortSignal): Promise<ContentHash> {
+    if (!file.frames) return this.#hash(file.path, signal, file.isImmutable)
+    return this.#withCopy(async (to) => {
+      await copyFile(this.#components.copies, { ...file, ending: signal }, { to, signal, asImage: true })
+      return this.#hash(to, signal)
+    })
+  }
+
+  async #withCopy<T>(work: (to: string) => Promise<T>): Promise<T> {
+    const directory = join(this.#components.transfersDirectory, `compare-${randomUUID()}`)
+    await mkdir(directory, { recursive: true, mode: 0o700 })
+    return work(join(directory, 'copy.sqlite')).finally(() => rm(directory, { recursive: true, force: true }))
+  }
+
+  #hash(file: string, signal: AbortSignal, isImmutable = false): Promise<ContentHash> {
     const { copies, transfersDirectory } = this.#components
-    return copies.hashContent(file, join(transfersDirectory, 'hash'), { signal, isReplica: true })
+    return copies.hashContent(file, join(transfersDirectory, 'hash'), { signal, isReplica: true, isImmutable })
   }
 }

@@ -1,10 +1,11 @@
 import { dirname } from 'node:path'
 import type { Copies } from '@dbcluster/copies'
 import { DbClusterError } from '@dbcluster/protocol'
+import type { DatabaseFile } from '@dbcluster/reader'
 import { checkFreeSpace, sizeOf } from './disk.js'
 
 /** The file of a replica. */
-export interface CopySource {
+export interface CopySource extends Pick<DatabaseFile, 'isImmutable' | 'frames'> {
   readonly path: string
   /** Aborted when rqlited is about to start or stop. */
   readonly ending: AbortSignal
@@ -26,12 +27,17 @@ export interface CopyTarget {
 /** Makes a consistent copy of a database. @throws DbClusterError `DISK_FULL`, `DATABASE_UNAVAILABLE`, or the error of the copy itself */
 export const copyFile = async (
   copies: Pick<Copies, 'copyDatabase'>,
-  { path, ending, betweenRequests = false }: CopySource,
+  { path, ending, betweenRequests = false, isImmutable, frames = 0 }: CopySource,
   { to, signal, files = 1, asImage = false }: CopyTarget,
 ): Promise<void> => {
   await checkFreeSpace(dirname(to), files * (await sizeOf(path)))
   try {
-    await copies.copyDatabase(path, to, { signal: AbortSignal.any([signal, ending]), betweenRequests, asImage })
+    await copies.copyDatabase(path, to, {
+      signal: AbortSignal.any([signal, ending]),
+      betweenRequests,
+      asImage,
+      frames: isImmutable ? frames : undefined,
+    })
   } catch (cause) {
     if (!ending.aborted || signal.aborted) throw cause
     throw new DbClusterError('DATABASE_UNAVAILABLE', 'the replica on this node is starting or stopping', {

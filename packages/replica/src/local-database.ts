@@ -10,7 +10,7 @@ import { mustWake } from './executor/executor-target.js'
 import { type LeasedTarget, rqlitedTarget, type WriteCall, type WriteTarget } from './executor/write-target.js'
 import { notRunning, writeFailure } from './failures.js'
 import { Fence } from './fence.js'
-import { FileTasks } from './file-tasks.js'
+import { type FileTask, FileTasks } from './file-tasks.js'
 import type { SleeperFiles } from './integrity.js'
 import { type LeaseHolder, LeaseHolders } from './leases/lease-holders.js'
 import { type HeldLease, LEASE_MS, type ReadLease } from './leases/read-lease.js'
@@ -54,7 +54,7 @@ export class LocalDatabase {
   readonly leases: ReplicaLeases
   readonly sleeping: SleepingReplica
   readonly written: WrittenReplica
-  readonly tasks = new FileTasks()
+  readonly tasks: FileTasks
   /** Orders the clients' writes, and combines small ones into one {@link commit}. */
   readonly queue: WriteQueue
   /** The time of the network. Writes take their time from it, because SQL can delete rows by their age. */
@@ -89,6 +89,10 @@ export class LocalDatabase {
     const { coordinator } = components
     this.sleeping = new SleepingReplica({ coordinator, files, proofs, standing: this.leases.standing }, name)
     this.written = new WrittenReplica({ ...components, ...shared, leases: this.leases, sleeping: this.sleeping }, name)
+    this.tasks = new FileTasks(
+      () => coordinator.ownReplica(name).stopped,
+      () => shared.logs.isUsed,
+    )
     this.fence = new Fence(coordinator, name)
     this.queue = new WriteQueue(this, { run: (commit) => (this.running ? commits.run(commit) : commit()) })
     this.#processes = new LeaseHolders(this.path)
@@ -231,18 +235,14 @@ export class LocalDatabase {
   }
 
   /**
-   * Runs a task in which another process uses the sleeping database's file. A wake aborts `released`, and discards the task's result or error.
+   * Runs a task in which another process uses the sleeping database's file. A wake aborts it, and discards its result or error.
    * @returns the task's result, or undefined if no lease is available or the database began to wake
    */
-  async whileAsleep<T>(
-    consistency: Consistency,
-    task: (lease: SleepingLease, released: AbortSignal) => Promise<T>,
-  ): Promise<T | undefined> {
-    if ((await this.sleeping.current())?.file.frames) await this.written.fold()
-    const lease = await this.#sleepingLease(consistency)
-    if (lease === undefined || lease.file.frames) return undefined
-    const result = await this.tasks.run((ending) => task(lease, ending))
-    return this.#components.coordinator.ownReplica(this.name).stopped === lease.stopped ? result : undefined
+  whileAsleep<T>(consistency: 'none' | 'strong', task: FileTask<T>): Promise<T | undefined> {
+    const needsWriter = (): boolean => consistency === 'strong' && this.written.isInUse
+    const lease = () =>
+      needsWriter() ? this.written.provenFile(this.#release.signal) : this.#sleepingLease(consistency)
+    return this.tasks.run(lease, task)
   }
 
   /** Ends all leases, and waits for the tasks that still use the file. Call this before rqlited opens, closes or replaces the file. */

@@ -39,6 +39,8 @@ export class LocalDatabases {
   readonly proofs: SleepProofs
   readonly logs: SharedLogs
   readonly wakes: WakePolicy
+  /** Each is called with the name of a sleeper that has taken a delta. */
+  readonly deltaListeners = new Set<(name: string) => void>()
   readonly #executor: Executor
   readonly #components: DatabaseComponents
   readonly #entries = new Map<string, Entry>()
@@ -57,9 +59,8 @@ export class LocalDatabases {
       replicaOf: (name) => this.get(name),
       onAppended: (name, { isFoldDue }) => {
         this.#entries.get(name)?.database.changes.announce()
-        if (!isFoldDue) return
-        const { written, queue } = this.get(name)
-        written.foldBetween(queue)
+        for (const listener of this.deltaListeners) listener(name)
+        if (isFoldDue) this.foldSoon(name)
       },
     })
     const { reader, dialect, transfersDirectory: spillDirectory } = components
@@ -102,6 +103,24 @@ export class LocalDatabases {
   /** The replica of a database, if its rqlited runs on this node. */
   running(name: string): RunningReplica | undefined {
     return this.#components.replicas.get(name) && this.get(name).running
+  }
+
+  /** Folds a sleeper's WAL when its writes and transactions have ended. It leaves that to a later call while a task uses the file. */
+  foldSoon(name: string): void {
+    const { written, queue, tasks } = this.get(name)
+    if (tasks.isEmpty) written.foldBetween(queue)
+  }
+
+  /** The node that takes the writes of a sleeping replica here, if its shared log is awake. */
+  writerOf(name: string): string | undefined {
+    const stopped = this.logs.isUsed ? this.#components.coordinator.ownReplica(name).stopped : undefined
+    return stopped && this.wakes.writerOf(stopped)
+  }
+
+  /** The last index of a sleeping replica here, if a majority confirms now that it has every write. A writer pauses its writes for that. */
+  async confirmAsleep(name: string): Promise<number | undefined> {
+    const isWriter = this.writerOf(name) === this.#components.network.peerId && this.logs.seemsBound(name)
+    return isWriter ? this.get(name).written.provenIndex() : (await this.proofs.prove(name))?.lastIndex
   }
 
   /**
@@ -148,11 +167,6 @@ export class LocalDatabases {
   /** Ends the leases on the SQLite file at `path`, and waits until no task uses the file. See {@link LocalDatabase.release}. */
   async release(path: string): Promise<void> {
     return this.#byPath.get(path)?.release()
-  }
-
-  /** Ends the tasks in which other programs use the sleeping file at `path`, and waits for them. Leases and reads go on. */
-  async endTasks(path: string): Promise<void> {
-    return this.#byPath.get(path)?.tasks.end()
   }
 
   #sweep(nowMs: number, keptMs: number): void {

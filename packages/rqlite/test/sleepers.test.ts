@@ -87,10 +87,10 @@ afterEach(async () => {
   rmSync(top, { recursive: true })
 })
 
-test('a database that never ran takes its first delta at index 3, after its readers have ended', async () => {
+test('a database that never ran takes its first delta at index 3, and its readers go on', async () => {
   expect(await position()).toMatchObject({ run: 0, lastIndex: 1, currentTerm: 1, frames: 0, takesDeltas: true })
   expect(await write(CREATE)).toMatchObject({ lastIndex: 3, lastTerm: 2, currentTerm: 2 })
-  expect(released).toEqual([host.file(NAME)])
+  expect(released).toEqual([])
   expect(await write(insert('a'), 'SELECT 1')).toMatchObject({ lastIndex: 5 })
   expect(rowsIn(host.file(NAME))).toBe(writer.rows)
   expect(await host.stopRecord(NAME)).toEqual({

@@ -17,7 +17,7 @@ export const confirmPosition = async (
   const members = coordinator.roster?.members ?? []
   if (record === undefined || members.filter(({ peerId }) => reached.has(peerId)).length <= members.length / 2)
     return undefined
-  const asleep = async () => (await node.databases.proofs.prove(name))?.lastIndex
+  const asleep = () => node.databases.confirmAsleep(name)
   const index = await (replicas.get(name) === undefined ? asleep() : appliedByLeader(node, name)).catch(() => undefined)
   const lineage = lineageOf(record)
   if (index === undefined || !hasLineage(coordinator.database(name), lineage)) return undefined

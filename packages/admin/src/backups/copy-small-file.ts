@@ -20,11 +20,12 @@ const SMALL_BYTES = 16 * 1024 * 1024
  * There is no copy then
  */
 export const copySmallFile = async (
-  { path, checksum }: Pick<HeldLease['file'], 'path' | 'checksum'>,
+  { path, checksum, frames }: Pick<HeldLease['file'], 'path' | 'checksum' | 'frames'>,
   { to, asImage = false }: Pick<CopyTarget, 'to' | 'asImage'>,
 ): Promise<boolean> => {
   const before = statOf(path)
-  if (before === undefined || before.size > SMALL_BYTES || (statOf(`${path}-wal`)?.size ?? 0) > 0) return false
+  const hasLog = (frames ?? statOf(`${path}-wal`)?.size ?? 0) > 0
+  if (before === undefined || before.size > SMALL_BYTES || hasLog) return false
   await copyFile(path, to, constants.COPYFILE_FICLONE)
   const after = statOf(path)
   const isUnchanged = after?.ino === before.ino && after.mtimeMs === before.mtimeMs

@@ -33,7 +33,7 @@ export interface CopiedState {
 
 /** The options of `copyWhole`. */
 export interface CopyOptions extends CopyTarget {
-  /** Whether to assume that the running replica has all acknowledged writes. @default only if it leads, and has applied its log */
+  /** Whether to assume that the replica has all acknowledged writes. @default only if it leads, and has applied its log */
   readonly isComplete?: boolean
   /** Whether the copy must be exactly the state at one Raft log index. If so, a running replica takes a snapshot. @default false */
   readonly asImage?: boolean | undefined
@@ -79,11 +79,12 @@ const copyAsleep = async (
   options: CopyOptions,
 ): Promise<Copied | undefined> => {
   if (coordinator.ownReplica(name).stopped === undefined) return undefined
-  return databases.get(name).whileAsleep('strong', async ({ file, stopped }, ending) => {
-    const { path } = file
-    // No rqlited has written the file before the first run, so a sound one needs no copy process.
+  // While a sleeper takes writes, only their writer gets a proof.
+  const consistency = options.isComplete === true && databases.writerOf(name) !== undefined ? 'none' : 'strong'
+  return databases.get(name).whileAsleep(consistency, async ({ file, stopped }, ending) => {
+    // No rqlited has written the file before the first run, and deltas keep its checksum. So a sound one needs no copy process.
     const isCopied = stopped.run === 0 && !databases.files.isDamaged(file) && (await copyInProcess(file, options))
-    if (!isCopied) await copyFile(copies, { path, ending }, options)
+    if (!isCopied) await copyFile(copies, { ...file, ending }, options)
     return { asleepSinceRun: stopped.run, index: stopped.lastIndex }
   })
 }

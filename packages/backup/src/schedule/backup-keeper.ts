@@ -2,6 +2,7 @@ import { type Logger, toDbClusterError } from '@dbcluster/protocol'
 import type { BackupName } from '../catalog/backup-name.js'
 import {
   backupDueMs,
+  isSameRest,
   type LastBackup,
   nextTryMs,
   type PlanConfig,
@@ -26,7 +27,7 @@ export interface KeeperComponents {
    * @returns what the store has; undefined when another node has to copy this database
    */
   backUp(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined>
-  readonly sleepers: Pick<StoredSleepers, 'take' | 'save'>
+  readonly sleepers: Pick<StoredSleepers, 'take' | 'save'> & { readonly wasDeleted?: boolean }
   readonly logger: Logger
   nowMs(): number
   /** From 0 to 1, for nodes that were started together. */
@@ -196,6 +197,7 @@ export class BackupKeeper {
 
   async #saveAfter(delayMs: number): Promise<void> {
     const { nowMs, sleepers } = this.#components
+    if (sleepers.wasDeleted === true) this.#unsavedSinceMs ??= nowMs()
     if (this.#unsavedSinceMs === undefined || Math.abs(nowMs() - this.#unsavedSinceMs) < delayMs) return
     this.#unsavedSinceMs = undefined
     await sleepers.save(this.#known.values())
@@ -203,12 +205,12 @@ export class BackupKeeper {
 
   async #try(known: Known): Promise<void> {
     const { backUp, logger, nowMs } = this.#components
-    const { database } = known.subject
+    const { database, lastIndex } = known.subject
     const triedAtMs = nowMs()
     try {
       const last = await backUp(known.subject, this.#ending.signal)
       const sinceMs = last === undefined ? nowMs() : known.sinceMs
-      this.#set({ ...known, sinceMs, failures: 0, triedAtMs, last })
+      this.#set({ ...known, sinceMs, failures: 0, triedAtMs, last: last && { ...last, lastIndex } })
     } catch (thrown) {
       if (this.#ending.signal.aborted) return
       const { code, message } = toDbClusterError(thrown)
@@ -242,7 +244,7 @@ export class BackupKeeper {
   #remember(subject: Subject): void {
     const known = this.#known.get(subject.clusterId)
     const isWaiting = subject.isUrgent && known?.last?.rest !== known?.subject.rest
-    const sinceMs = isWaiting || known?.subject.rest === subject.rest ? known?.sinceMs : undefined
+    const sinceMs = isWaiting || (known && isSameRest(known.subject, subject)) ? known?.sinceMs : undefined
     this.#set({
       ...(known ?? {
         failures: 0,

@@ -13,13 +13,20 @@ export type Rest = number | string
 export const restAfter = (run: number | undefined, settings: SettingValues = {}): Rest | undefined =>
   run === undefined || Object.keys(settings).length === 0 ? run : `${run} ${canonicalText(settings)}`
 
+type RestState = Pick<Subject, 'rest' | 'lastIndex'>
+
+/** Whether a database has neither woken, nor taken a delta, nor got other settings between two states. */
+export const isSameRest = (a: RestState, b: RestState): boolean => a.rest === b.rest && a.lastIndex === b.lastIndex
+
 /** A database that this node can copy. */
 export interface Subject {
   readonly database: string
   readonly generation: number
   readonly clusterId: string
-  /** Absent: it is awake. */
+  /** Absent: it is awake, or has had a delta lately. */
   readonly rest?: Rest | undefined
+  /** Where the log of a sleeper ends. Deltas move it within one rest. */
+  readonly lastIndex?: number | undefined
   /**
    * Which of its nodes copies a database that rests: that with rank 0. The others follow one after the other, in case it cannot.
    * An awake one is copied by its leader's node.
@@ -39,7 +46,7 @@ export interface Subject {
 }
 
 /** What this node knows of the last backup of a database, made here or found in the store. */
-export interface LastBackup {
+export interface LastBackup extends Pick<Subject, 'lastIndex'> {
   /** How the database rested when it was copied. */
   readonly rest?: Rest | undefined
   /** When it was known to hold what the database holds. */
@@ -80,7 +87,7 @@ const CHECK_BACKOFF = { firstMs: 30_000, maxMs: 3_600_000 }
  */
 export const backupDueMs = (subject: Subject, { last, sinceMs }: Remembered, { intervalMs }: PlanConfig): number => {
   if (subject.rest === undefined) return last === undefined ? sinceMs : last.currentAtMs + intervalMs
-  const firstMs = last?.rest === subject.rest ? (last.nextDueMs ?? Number.POSITIVE_INFINITY) : sinceMs
+  const firstMs = last && isSameRest(last, subject) ? (last.nextDueMs ?? Number.POSITIVE_INFINITY) : sinceMs
   return Math.max(firstMs, sinceMs) + subject.rank * (subject.isUrgent ? URGENT_RANK_MS : RANK_MS)
 }
 

@@ -2,6 +2,7 @@ import { compareCanonical } from '@dbcluster/metadata'
 import { type DatabaseRecord, isSharedLog, type MetadataRecord, type NodeRecord } from '@dbcluster/protocol'
 import type { Subject } from './backup-plan.js'
 import { subjectsOf } from './subjects-of.js'
+import type { WrittenSleepers } from './written-sleepers.js'
 
 /** A change of the metadata. Without a record, the roster has changed. */
 export interface MetadataChange {
@@ -21,6 +22,7 @@ export class MetadataFollower {
   readonly #nodes = new Map<string, string>()
   /** By name: when a record began to show a damaged replica. */
   readonly #damagedAtMs = new Map<string, number>()
+  #written: WrittenSleepers | undefined
   /** Grows with each change that the record of the network may show. Sleeps and wakes are none. */
   revision = 0
 
@@ -29,6 +31,15 @@ export class MetadataFollower {
     this.#nowMs = nowMs
     this.#peerId = peerId
     this.#all = all
+  }
+
+  /** Also notes the deltas of sleepers, which change no record. */
+  follow(written: WrittenSleepers): void {
+    this.#written = written
+    written.onChanged((name) => {
+      const record = this.#changed.get(name) ?? this.#taken?.get(name)
+      if (record !== undefined) this.#changed.set(name, record)
+    })
   }
 
   onChange({ record }: MetadataChange): void {
@@ -48,6 +59,7 @@ export class MetadataFollower {
 
   /** By cluster id: the databases that changed since the last call, at first all. Undefined: this node cannot copy that one. */
   takeChanges(): ReadonlyMap<string, Subject | undefined> {
+    this.#written?.update()
     const records = this.#taken === undefined ? this.#all() : [...this.#changed.values()]
     // The first call may read changes whose reports are still to come. They will look like no change.
     if (this.#taken === undefined) this.revision += 1
@@ -61,8 +73,10 @@ export class MetadataFollower {
       else this.#taken.delete(record.name)
     }
     const usable = records.filter(({ established, deleted }) => established && !deleted)
-    for (const subject of subjectsOf(usable, this.#peerId))
+    for (const told of subjectsOf(usable, this.#peerId)) {
+      const subject = this.#written?.subjectOf(told) ?? told
       changes.set(subject.clusterId, { ...subject, damagedAtMs: this.#damagedAtMs.get(subject.database) })
+    }
     return changes
   }
 

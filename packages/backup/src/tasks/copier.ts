@@ -88,7 +88,7 @@ export class Copier {
     if (copied?.about.cluster_id !== clusterId) return undefined
     const { isFinal, about, position, takenAtMs, saved } = copied
     return {
-      rest: isFinal ? 'ended' : restOf(about, position),
+      rest: isFinal ? 'ended' : restOf(subject, about, position),
       currentAtMs: takenAtMs,
       backup: saved.backup,
     }
@@ -211,7 +211,7 @@ export class Copier {
     const isCurrent =
       rest === undefined
         ? ageMs >= 0 && ageMs < this.#config.intervalMs
-        : restOf(record, backup.note?.position) === rest
+        : hasDeltas(subject, backup.note?.position) && restOf(subject, record, backup.note?.position) === rest
     if (!isCurrent || (await this.#mayBeAbandoned(subject, { backup, record, listed }))) return undefined
     const index = backup.note?.position?.index
     if (rest !== undefined && index !== undefined && index > SEED_INDEX)
@@ -270,10 +270,16 @@ export class Copier {
   }
 }
 
-/** The sleep whose state a copy has. The file that a database begins from is its state before the first wake, which is run 0. */
-const restOf = ({ asleep_since_run, settings }: AboutCopy, position: CopyPosition | undefined): Rest | undefined => {
-  const isFirstFile = position?.index === SEED_INDEX && position.recovery % SET_BACK_STEP === 0
-  return restAfter(asleep_since_run ?? (isFirstFile ? 0 : undefined), settings)
+/** Whether a copy of a sleeper's run has the deltas that the replica here has. */
+const hasDeltas = ({ lastIndex = 0 }: Subject, position: CopyPosition | undefined): boolean =>
+  (position?.index ?? 0) >= lastIndex
+
+/** The sleep whose state a copy has. No record names run 0: the file that a database begins from, and the deltas before its first wake. */
+const restOf = (subject: Subject, about: AboutCopy, position: CopyPosition | undefined): Rest | undefined => {
+  const isWritten = (subject.lastIndex ?? 0) > SEED_INDEX && hasDeltas(subject, position)
+  const isOfFirstSleep =
+    position !== undefined && position.recovery % SET_BACK_STEP === 0 && (position.index === SEED_INDEX || isWritten)
+  return restAfter(about.asleep_since_run ?? (isOfFirstSleep ? 0 : undefined), about.settings)
 }
 
 /** The error for a replica that may lack the last writes. Another node must then make the copy. */

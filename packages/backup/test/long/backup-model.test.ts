@@ -7,3 +7,7 @@ const FIRSTS = Array.from({ length: Number(process.env.DBCLUSTER_TEST_REPEAT ?? 
 test.each(FIRSTS)(`in ${SEEDS} random histories of a database from seed %d, a restore gives what was there`, (first) =>
   playBackupModel(first, SEEDS),
 )
+
+test.each(FIRSTS)('the same holds from seed %d when sleepers take writes', (first) =>
+  playBackupModel(first, SEEDS / 2, { hasDeltas: true }),
+)

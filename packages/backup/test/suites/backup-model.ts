@@ -25,16 +25,18 @@ const PAUSES_MS = [MINUTE_MS, 25 * MINUTE_MS, 2 * HOUR_MS, 2 * HOUR_MS, 2 * DAY_
 
 /**
  * Plays random months in the life of a database against the real backups of three nodes, one history for each seed.
+ * With `hasDeltas`, most writes to a sleeper do not wake it.
  * @throws Error with the seed, the fault and the steps that led to it
  */
-export const playBackupModel = (firstSeed: number, count: number): Promise<void> =>
-  playSeeds(firstSeed, count, (random) => new Play(random))
+export const playBackupModel = (firstSeed: number, count: number, { hasDeltas = false } = {}): Promise<void> =>
+  playSeeds(firstSeed, count, (random) => new Play(random, hasDeltas))
 
 /** One history. */
 class Play {
   readonly folder = mkdtempSync(join(tmpdir(), 'dbcluster-model-'))
   readonly steps: string[] = []
   readonly #random: Random
+  readonly #hasDeltas: boolean
   readonly #cluster: Cluster
   readonly #oracle: Oracle
   readonly #store = new MemoryStore()
@@ -45,7 +47,8 @@ class Play {
   /** Starts all nodes from the last copy of their disks. */
   #goBack: (() => void) | undefined
 
-  constructor(random: Random) {
+  constructor(random: Random, hasDeltas: boolean) {
+    this.#hasDeltas = hasDeltas
     this.#random = random
     this.#cluster = new Cluster(random)
     this.#oracle = new Oracle(this.#cluster)
@@ -74,7 +77,7 @@ class Play {
   #actions(): Record<string, readonly [weight: number, act: (member: Member) => unknown]> {
     const cluster = this.#cluster
     return {
-      write: [10, () => cluster.write()],
+      write: [10, () => (this.#hasDeltas && this.#random(8) > 0 ? cluster.writeAsleep() : cluster.write())],
       read: [2, () => cluster.read()],
       sleep: [3, () => cluster.sleep()],
       delete: [2, () => cluster.delete()],

@@ -18,9 +18,10 @@ const PAUSES_MS = [60_000, 25 * 60_000, 2 * HOUR_MS, DAY_MS, 3 * DAY_MS]
  * Plays random weeks of a database against the real histories of three nodes. Each moment in the window must restore what the
  * database held then, or fail as a gap; and a gap needs a log that was cut against its hold, a recovery, a set-back, or a file that the store has refused.
  * A purge leaves no entry of its database, and each moment of the other one. A third of the plays begin without packs.
+ * With `hasDeltas`, most writes to a sleeper do not wake it.
  */
-export const playHistoryModel = (firstSeed: number, count: number): Promise<void> =>
-  playSeeds(firstSeed, count, (random) => new Play(random))
+export const playHistoryModel = (firstSeed: number, count: number, { hasDeltas = false } = {}): Promise<void> =>
+  playSeeds(firstSeed, count, (random) => new Play(random, hasDeltas))
 
 class Play {
   readonly steps: string[] = []
@@ -35,6 +36,7 @@ class Play {
   readonly #lossesMs: number[] = []
   readonly #birthsMs: number[] = []
   readonly #mayLose: boolean
+  readonly #hasDeltas: boolean
   /** The node whose clock may be wrong. */
   readonly #erratic: number
   #wasClockWrong = false
@@ -46,7 +48,8 @@ class Play {
   /** Of 100 calls to the store. */
   #failing = 0
 
-  constructor(random: Random) {
+  constructor(random: Random, hasDeltas: boolean) {
+    this.#hasDeltas = hasDeltas
     this.#random = random
     this.#mayLose = random(2) === 0
     this.#erratic = random(3)
@@ -117,18 +120,27 @@ class Play {
       clean: [2, (id) => net.node(id).deleteExpired(signal)],
       shiftClock: [3, () => this.#shiftClock()],
       changeStore: [2, () => this.#changeStore()],
+      ...(this.#hasDeltas && {
+        sleepLonger: [5, () => net.sleep()],
+        changeWriter: [2, (id) => net.database().isAsleep && Object.assign(net.database(), { leader: id })],
+        toggleLog: [2, () => Object.assign(net, { hasWriter: !net.hasWriter })],
+      }),
     }
   }
 
   #write(): void {
     if (!this.#exists) this.#birthsMs.push(this.#net.nowMs)
-    const content = this.#net.write()
+    const content = this.#net.write({ asDelta: this.#isDelta() })
     this.#truth.push({ fromMs: this.#net.nowMs - 10, content })
     this.#exists = true
   }
 
+  #isDelta(): boolean {
+    return this.#hasDeltas && this.#random(8) > 0
+  }
+
   #writeNeighbour(): void {
-    const content = this.#net.write({ name: NEIGHBOUR })
+    const content = this.#net.write({ name: NEIGHBOUR, asDelta: this.#isDelta() })
     this.#ofNeighbour.push({ fromMs: this.#net.nowMs - 10, content })
   }
 

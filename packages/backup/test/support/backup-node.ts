@@ -91,6 +91,7 @@ export const nodeComponentsOf = ({
     },
     removedReplicas: { list: none },
     history: {},
+    sleeperWrites: { onDelta: nothing, lastIndexOf: nothing },
     clock: trustedClock(() => Date.now()),
     isUp: () => true,
     peerId: 'a',

@@ -1,7 +1,8 @@
 import { closeSync, constants, copyFileSync, existsSync, openSync, rmSync, statSync } from 'node:fs'
+import { readWal, walBytes } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
 import type { JobContext, Jobs } from '../jobs.js'
-import { firstValue, openDatabase } from '../open-database.js'
+import { firstValue, openDatabase, rowsOf } from '../open-database.js'
 import { copyChangedBlocks } from './copy-changed-blocks.js'
 import { copyLog } from './copy-log.js'
 import { endOfRequest } from './end-of-request.js'
@@ -23,7 +24,9 @@ const TIME_STEP_MS = 1_000
  * checkpoints only. If there was one meanwhile, what it has changed is copied again.
  */
 export const copyDatabase = (job: Jobs['copyDatabase'], { result }: JobContext): undefined => {
-  for (let tries = 1; !copyOnce(job, result); tries++) {
+  const { frames } = job
+  if (frames !== undefined) copySleeper(job.from, result, frames)
+  for (let tries = 1; frames === undefined && !copyOnce(job, result); tries++) {
     if (tries === TRIES_MAX) {
       throw new DbClusterError('DATABASE_UNAVAILABLE', `the database changed too fast to be copied, ${tries} times`, {
         hint: 'try again later',
@@ -37,6 +40,24 @@ export const copyDatabase = (job: Jobs['copyDatabase'], { result }: JobContext):
   // An import of any other copy must not take the data version for the owner's application id.
   else copy.exec('PRAGMA journal_mode = DELETE; PRAGMA application_id = 0')
   copy.close()
+}
+
+/**
+ * The node only appends to the log of a sleeper, and takes no locks. A connection to the original would create a shared index,
+ * and could delete the log when it closes.
+ */
+const copySleeper = (from: string, result: string, frames: number): void => {
+  copyFileSync(from, result, constants.COPYFILE_FICLONE)
+  if (frames === 0) return
+  copyLog(`${from}-wal`, `${result}-wal`, (log) => walBytes(readWal(log), frames))
+  const copy = openDatabase(result, { defensive: false })
+  const [[, found] = []] = rowsOf<[bigint, bigint]>(copy, 'PRAGMA wal_checkpoint(PASSIVE)')
+  copy.close()
+  // SQLite silently drops a damaged frame, and all later ones.
+  if (Number(found) === frames) return
+  throw new DbClusterError('NOT_REPLICA', 'the write-ahead log of the replica on this node is damaged', {
+    hint: 'try again: another node copies it',
+  })
 }
 
 /** @returns false when rqlited replaced the file or emptied its log during the copy: the two copies do not match then */

@@ -2,14 +2,15 @@ import { createHash } from 'node:crypto'
 import { failureOf } from '../failure-of.js'
 import type { JobResults, Jobs } from '../jobs.js'
 import { refuseDamage } from '../load/check-content.js'
-import { type Database, firstValue, openDatabase } from '../open-database.js'
+import { type Database, firstValue, immutable, openDatabase } from '../open-database.js'
 import { writeSqlText } from './write-sql-text.js'
 
 /** Stands for the rows of a file that SQLite cannot read. */
 const UNREADABLE = '0'.repeat(64)
 
 /** The hash of what a database holds as SQL text: the order of pages in its file does not count. Runs in a process of its own. */
-export const hashContent = ({ file, isReplica }: Jobs['hashContent']): JobResults['hashContent'] => {
+export const hashContent = ({ file: path, isReplica, isImmutable }: Jobs['hashContent']): JobResults['hashContent'] => {
+  const file = isImmutable ? immutable(path) : path
   const madeBy = `SQLite ${using(':memory:', (database) => firstValue(database, 'SELECT sqlite_version()'))}`
   if (!isReplica) return { hash: using(file, hashRows), madeBy }
   const found = unlessMalformed(() => using(file, (database) => ({ hash: hashRows(database), ...proofOf(database) })))

@@ -143,9 +143,8 @@ export class QueryService {
   /** See {@link confirmPosition}. */
   readonly confirmPosition = (name: string) => confirmPosition(this.#node, name)
 
-  /** The last index of a sleeping replica here, if a majority confirms now that it has every write. */
-  readonly confirmAsleep = async (name: string): Promise<number | undefined> =>
-    (await this.#node.databases.proofs.prove(name))?.lastIndex
+  /** See `LocalDatabases.confirmAsleep`. */
+  readonly confirmAsleep = (name: string) => this.#node.databases.confirmAsleep(name)
 
   /** See {@link dataVersionHere}. */
   readonly dataVersionHere = (name: string) => dataVersionHere(this.#node, name)

@@ -10,14 +10,17 @@ export interface SharedLogService extends Pick<Logs, 'start' | 'review' | 'stop'
   onRecordChanged(record: MetadataRecord): void
   /** For the host of replicas. */
   beforeLeavingSleep(name: string, isRecovery?: boolean): Promise<void> | undefined
-  /** For the host of replicas. */
-  endTasks(path: string): Promise<void>
+  /** For the backups. `SleeperWrites` describes these three. */
+  onDelta(listener: (name: string) => void): void
+  writerOf(name: string): 'here' | 'elsewhere' | undefined
+  confirmWriter(name: string): Promise<boolean>
 }
 
 export const createSharedLogService = ({
   databases,
   logger,
-}: Pick<QueryNode, 'databases' | 'logger'>): SharedLogService => {
+  network,
+}: Pick<QueryNode, 'databases' | 'logger' | 'network'>): SharedLogService => {
   const { logs, wakes } = databases
   return {
     start: () => logs.start(),
@@ -40,7 +43,13 @@ export const createSharedLogService = ({
         ? logs.salvage(name)
         : logs.release(name).then((isFree) => (isFree ? undefined : notReleased(name)))
     },
-    endTasks: (path) => databases.endTasks(path),
+    onDelta: (listener) => void databases.deltaListeners.add(listener),
+    writerOf: (name) => {
+      const writer = databases.writerOf(name)
+      return writer === undefined ? undefined : writer === network.peerId ? 'here' : 'elsewhere'
+    },
+    // One read of the log serves all databases. A pledge that still stands after it shows that no close has let the database wake.
+    confirmWriter: async (name) => (await logs.makeCurrent(name)) && logs.seemsBound(name),
   }
 }
 

@@ -9,6 +9,7 @@ import type { Executed, Executor, SleepingDatabase } from '../executor/executor.
 import { executorTarget, mustWake } from '../executor/executor-target.js'
 import type { LeasedTarget } from '../executor/write-target.js'
 import { notLeader } from '../failures.js'
+import type { LeasedFile } from '../file-tasks.js'
 import type { Leader } from '../leases/database-lease.js'
 import type { ReadLease } from '../leases/read-lease.js'
 import type { ReplicaLeases } from '../leases/replica-leases.js'
@@ -98,6 +99,18 @@ export class WrittenReplica {
     const basis = opened && leases.asFollower(() => standing.follow(writer, this.#members(), () => this.#version()))
     const file = sleeping.fileNow('none')
     return basis && file && { role: 'follower', file, term: this.#stopped().lastTerm, ...basis }
+  }
+
+  /** The last index of the replica, which has all acknowledged writes. Never rejects. @returns undefined unless this node is the writer, and can prove that */
+  async provenIndex(): Promise<number | undefined> {
+    const { network, sleeping } = this.#components
+    return this.writer === network.peerId ? (await this.#inTurn(() => sleeping.prove()))?.lastIndex : undefined
+  }
+
+  /** The file after such a proof. */
+  async provenFile(released: AbortSignal): Promise<LeasedFile | undefined> {
+    const opened = (await this.provenIndex()) === undefined ? undefined : await this.#components.sleeping.current()
+    return opened && { released, ...opened }
   }
 
   /** The data version that a follower's file must have for a lease. Undefined if this node grants none now. */

@@ -6,7 +6,6 @@ import type { StopFile } from '../integrity/stop-file.js'
 import type { Damage } from '../integrity/verified.js'
 import { readWalUpTo } from '../internals/delta-wal.js'
 import { beginLog } from '../internals/first-snapshot.js'
-import { replicaFiles } from '../internals/replica-files.js'
 import type { Delta, FileOffer, SleeperOutcome, SleeperPosition, SleeperState, StoredState } from '../sleeper/deltas.js'
 import { removeWal } from '../sleeper/fold.js'
 import {
@@ -37,7 +36,6 @@ type Refused = Exclude<SleeperOutcome, { readonly position: SleeperPosition }>
 
 interface Components extends Omit<WrittenFilesComponents, 'positions' | 'onChange' | 'recoveryOf'> {
   readonly holdsLogs?: boolean
-  readonly endTasks?: (path: string) => Promise<unknown>
   readonly hosted: ReadonlyMap<string, unknown>
   readonly tasks: TaskQueues
   readonly room: Pick<RoomWatch, 'short' | 'start'>
@@ -217,13 +215,13 @@ export class HostedSleepers implements Sleepers {
 
   /** @returns undefined if a file is damaged, or the changes do not fit */
   async #write(sleeper: OpenSleeper, delta: Delta): Promise<OpenSleeper | undefined> {
-    const { releaseFile, endTasks = releaseFile, holdsLogs = false } = this.#components
+    const { holdsLogs = false } = this.#components
     const { directory, last } = sleeper
     const index = sleeper.index ?? (last && readWalUpTo(directory, last.wal))
     if (last !== undefined && index === undefined) return undefined
     const storeId = this.#positions.storeId ?? (await this.#positions.begin())
-    // A connection that has opened the file without a WAL would delete the WAL when it closes, unless it takes the file for immutable.
-    if (last === undefined) await endTasks(replicaFiles(directory).database).then(() => removeWal(directory))
+    // Readers of a file with a checksum take it for immutable, so none of them would delete the new WAL.
+    if (last === undefined) await removeWal(directory)
     try {
       const after = withDelta({ ...sleeper, index }, delta, { storeId, keepsCommands: holdsLogs })
       if (after?.last === undefined) return undefined

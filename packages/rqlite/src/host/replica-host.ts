@@ -55,8 +55,6 @@ export interface ReplicaPorts {
 export interface ReplicaHostComponents {
   /** Resolves when nobody reads a replica's SQLite file: until then its rqlited is neither stopped nor started. */
   readonly releaseFile: (path: string) => Promise<unknown>
-  /** Ends only the other programs that have a sleeper's file open, before its first delta. Reads go on. @default `releaseFile` */
-  readonly endTasks?: (path: string) => Promise<unknown>
   /**
    * Takes back what a sleeper has pledged to a shared log, before it starts or is checked for a copy. It may take deltas meanwhile.
    * Its result is undefined if there is nothing to wait for, and rejects if the replica must stay asleep. @default it has no pledges

@@ -1,5 +1,5 @@
 import type { LifeState } from '../../catalog/retention.js'
-import type { Subject } from '../../schedule/backup-plan.js'
+import { isSameRest, type Subject } from '../../schedule/backup-plan.js'
 import { digestOfSettings } from './image-plan.js'
 import { LogTail } from './log-tail.js'
 import { Track, type TrackComponents } from './track.js'
@@ -105,12 +105,12 @@ export class Replicas {
       source.logs.hold(database, 0)
     }
     this.#subjects.set(database, subject)
-    const hasRestChanged = before !== undefined && before.rest !== rest
+    const hasRestChanged = before !== undefined && !isSameRest(before, subject)
     const known = this.#tails.get(clusterId)?.known
     if (digestOfSettings(before?.settings) !== digestOfSettings(subject.settings)) known?.doubtImage()
     const track = this.#tracks.get(clusterId)
     if (track !== undefined) track.onChanged(subject)
-    // A database may wake and fall asleep between two ticks.
+    // A database may wake and fall asleep between two ticks, or take deltas before the first one.
     else if (rest === undefined || hasRestChanged)
       this.#tracks.set(clusterId, new Track(subject, this.tailOf(subject), this.#components))
   }

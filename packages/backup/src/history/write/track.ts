@@ -1,6 +1,6 @@
 import { toDbClusterError } from '@dbcluster/protocol'
 import { Attempts } from '../../schedule/attempts.js'
-import type { Subject } from '../../schedule/backup-plan.js'
+import { isSameRest, type Subject } from '../../schedule/backup-plan.js'
 import { type ImageRules, isImageDue } from './image-plan.js'
 import type { Images } from './images.js'
 import { LeaderWatch } from './leader-watch.js'
@@ -81,7 +81,7 @@ export class Track {
     this.#subject = subject ?? before
     this.#leftAtMs = subject === undefined ? (this.#leftAtMs ?? this.#components.nowMs()) : undefined
     this.#isDone = false
-    if (subject !== undefined && subject.rest === before.rest) return
+    if (subject !== undefined && isSameRest(subject, before)) return
     this.#restChangedAtMs = this.#components.nowMs()
     this.#shipping.retryNow()
   }

@@ -94,6 +94,15 @@ export class Cluster {
     this.#become({ generation, content: this.#order + 1, position: { recovery: position.recovery, index } })
   }
 
+  /** A sleeper takes a write without a wake. */
+  writeAsleep(): void {
+    const [run, isAsleep] = [this.#run, this.#isAsleep && this.state !== undefined]
+    this.write()
+    if (!isAsleep) return
+    this.#run = run
+    this.#isAsleep = true
+  }
+
   sleep(): void {
     this.#isAsleep = true
   }
@@ -221,7 +230,7 @@ export class Cluster {
       generation,
       clusterId: aboutOf(generation).cluster_id,
     })
-    const life = this.#isAsleep ? { rest: this.#run, rank: id } : { rank: 0 }
+    const life = this.#isAsleep ? { rest: this.#run, rank: id, lastIndex: replica?.position.index } : { rank: 0 }
     return [
       ...(replica === undefined ? [] : [{ ...nameOf(replica), ...life }]),
       ...quarantine.map((one) => ({ ...one, ...nameOf(one), rest: 'ended' })),

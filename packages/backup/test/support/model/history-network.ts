@@ -7,6 +7,7 @@ import type { RestoreInit } from '../../../src/history/read/planning.js'
 import type { HistorySource } from '../../../src/history/write/context.js'
 import { restorableFrom } from '../../../src/restorable.js'
 import { restAfter, type Subject } from '../../../src/schedule/backup-plan.js'
+import { WrittenSleepers } from '../../../src/schedule/written-sleepers.js'
 import type { BackupStore } from '../../../src/store/backup-store.js'
 import {
   aboutOf,
@@ -22,6 +23,9 @@ import {
 import { unpacking } from '../unpacking.js'
 import { ModelClocks } from './clocks.js'
 import { applyWrite, RaftDatabase } from './raft-database.js'
+
+/** How long a sleeper counts as awake after a delta. */
+export const QUIET_MS = 5 * 60_000
 
 /** A node that runs. */
 interface RunningNode {
@@ -66,6 +70,9 @@ export class HistoryNetwork {
   readonly warnings: { readonly message: string; readonly fields: unknown }[] = []
   /** Whether the nodes that start keep a history. */
   keepsHistory = true
+  /** Whether the shared log has a writer. That is the `leader` of each sleeper. */
+  hasWriter = true
+  readonly #deltaListeners = new Map<number, (database: string) => void>()
 
   constructor(store: BackupStore) {
     this.store = store
@@ -97,9 +104,9 @@ export class HistoryNetwork {
     return database
   }
 
-  /** @returns what the database holds then */
-  write({ name = DATABASE, bytes = 4 } = {}): number {
-    const database = this.read(1, name)
+  /** @param asDelta whether a sleeper takes it without a wake @returns what the database holds then */
+  write({ name = DATABASE, bytes = 4, asDelta = false } = {}): number {
+    const database = asDelta && this.database(name).isAsleep ? this.#appendDelta(name) : this.read(1, name)
     const command = Buffer.alloc(bytes)
     this.#written += 1
     command.writeUInt32BE(this.#written)
@@ -109,6 +116,16 @@ export class HistoryNetwork {
     database.writes.push({ index: database.lastIndex, term: 1 + database.leader, appendedAtMs, command })
     this.nowMs += 10
     return database.contentAt()
+  }
+
+  #appendDelta(name: string): RaftDatabase {
+    const database = this.database(name)
+    database.lastIndex = Math.max(database.lastIndex + 1, 3)
+    for (const id of this.nodes.keys()) {
+      database.replicaOn(id).applied = database.lastIndex
+      this.#deltaListeners.get(id)?.(name)
+    }
+    return database
   }
 
   /** The replicas cut their logs as far as their holds let them. Before its first hold, a replica keeps all. */
@@ -198,6 +215,7 @@ export class HistoryNetwork {
   start(id: number): void {
     const holds = new Map<string, number | undefined>()
     this.clocks.restart(id)
+    this.#deltaListeners.delete(id)
     this.nodes.set(id, {
       holds,
       backups: createBackups(
@@ -247,11 +265,26 @@ export class HistoryNetwork {
   }
 
   #componentsOf(id: number, holds: RunningNode['holds']): Partial<BackupsComponents> {
-    const current = (): readonly Subject[] =>
-      this.#living().map(({ name: database, generation, clusterId, isAsleep, run, settings, beganEmpty }) => {
+    const asleep = (name: string) => this.#living().find((one) => one.name === name && one.isAsleep)
+    const written = new WrittenSleepers(
+      {
+        quietMs: QUIET_MS,
+        onDelta: (listener) => void this.#deltaListeners.set(id, listener),
+        lastIndexOf: (name) => asleep(name)?.replicaOn(id).applied,
+        writerOf: (name) =>
+          this.hasWriter ? asleep(name) && (asleep(name)?.leader === id ? 'here' : 'elsewhere') : undefined,
+        confirmWriter: async () => true,
+      },
+      () => this.nowMs,
+    )
+    const current = (): readonly Subject[] => {
+      written.update()
+      return this.#living().map(({ name: database, generation, clusterId, isAsleep, run, settings, beganEmpty }) => {
         const life = isAsleep ? { rest: restAfter(run, settings), rank: (id + 1) % 3 } : { rank: 0 }
-        return { database, generation, clusterId, settings, beganEmpty, ...life }
+        return written.subjectOf({ database, generation, clusterId, settings, beganEmpty, ...life })
       })
+    }
+    const history = this.#logsOf(id, holds)
     const ended = async (): Promise<readonly Subject[]> =>
       this.#ended.map((one) => ({
         ...{ database: one.name, generation: one.generation, clusterId: one.clusterId, rest: 'ended' },
@@ -270,7 +303,8 @@ export class HistoryNetwork {
         const { generation, clusterId } = this.database(name)
         return { ...aboutOf(generation), cluster_id: clusterId, sqlite_version: this.sqliteVersion }
       },
-      copy: (wanted, file) => this.#copy(id, wanted, file),
+      copy: async (wanted, file) =>
+        !wanted.endedCluster && written.follows(wanted.database) ? undefined : this.#copy(id, wanted, file),
       confirm: async (name) => {
         const database = this.#living().find((one) => one.name === name && (one.isAsleep || one.leader === id))
         if (database?.replicaOn(id).applied !== database?.lastIndex) return undefined
@@ -292,7 +326,9 @@ export class HistoryNetwork {
         return database?.contentAt(database.replicaOn(id).applied)
       },
       logger: { ...logger, warn: (message, fields) => void this.warnings.push({ message, fields }) },
-      history: this.keepsHistory ? { ...this.#logsOf(id, holds), ended, changes: changesOf(current) } : undefined,
+      history: this.keepsHistory
+        ? { ...history, logs: written.logsOf(history.logs), ended, changes: changesOf(current) }
+        : undefined,
     }
   }
 

@@ -23,6 +23,8 @@ export const leaseOnTemplate = ({ databases }: Components, name: string): Return
 export const copyTemplate = async (node: Components, name: string, to: string): Promise<boolean> => {
   const lease = await leaseOnTemplate(node, name)
   if (lease === undefined) return false
+  // A template is rarely written, so later sign-ups need no copy process after a fold.
+  if (lease.file.frames) node.databases.foldSoon(name)
   // A start of rqlited may remove the file. The usual way reports any lasting error.
   const isCopied = await copySmallFile(lease.file, { to, asImage: true }).catch(() => false)
   return isCopied && !lease.released.aborted
