@@ -21,7 +21,7 @@ const checks = async (peerId: string, connected: readonly string[], runs: readon
   const stamper = new Stamper({
     coordinator: { level: 6, database: () => record },
     network: { peerId, connectedPeers: () => connected },
-    databases: { running: () => undefined, get: () => ({ lease }) },
+    databases: { writerOf: () => undefined, running: () => undefined, get: () => ({ lease }) },
     stamps: { ofFile },
   } as never)
   stamper.start()

@@ -24,7 +24,7 @@ interface Components extends Pick<AdminComponents, 'coordinator' | 'logger' | 'n
 }
 
 /**
- * Keeps the stamp of each database's schema in its record. The leader's node checks it after a write that may have changed it. That node may
+ * Keeps the stamp of each database's schema in its record. The leader's node, or the writer of a sleeper, checks it after a write that may have changed it. That node may
  * die first, so one replica checks again when the database falls asleep, and a sweep checks the databases that stay awake or have no stamp.
  */
 export class Stamper {
@@ -35,6 +35,8 @@ export class Stamper {
   #swept: string[] = []
   /** The replicas here that are awake, and whether an open transaction has changed their schema. */
   readonly #awake = new Map<string, boolean>()
+  /** The sleepers whose schema an open transaction has changed. */
+  readonly #changedAsleep = new Set<string>()
   #sweeper: NodeJS.Timeout | undefined
   #isWorking = false
   #blockedMs = 0
@@ -60,7 +62,9 @@ export class Stamper {
     const changes = statements.some(({ plan }) => plan.kind === 'ddl' || /dbcluster_migrations/i.test(plan.sql))
     if (operation.op === 'interact' && operation.end !== 'commit') {
       if (changes && this.#components.replicas.get(name) !== undefined) this.#awake.set(name, true)
-    } else if (changes || (operation.op === 'interact' && this.#awake.get(name) === true)) this.#schedule(name, SOON_MS)
+      else if (changes && this.#isWriter(name)) this.#changedAsleep.add(name)
+    } else if (changes || (operation.op === 'interact' && (this.#changedAsleep.delete(name) || this.#awake.get(name))))
+      this.#schedule(name, SOON_MS)
   }
 
   onRecordChanged(record: DatabaseRecord): void {
@@ -117,7 +121,7 @@ export class Stamper {
     const { coordinator, databases, network, nowMs } = this.#components
     const record = coordinator.database(name)
     if (record === undefined || !holdersOf(record).includes(network.peerId) || databases.running(name)?.follows) return
-    if (this.#leavesItToOther(record)) return
+    if (!this.#isWriter(name) && this.#leavesItToOther(record)) return
     const known = stampOf(record)
     // The first read costs no message. Only a fresh one may change the record.
     if (known !== undefined && known === (await this.#read(name, 'none'))) return
@@ -125,6 +129,10 @@ export class Stamper {
     if (stamp === known) return
     await coordinator.ask({ kind: 'putStamp', name, generation, stamp, atMs: known === undefined ? 0 : nowMs() })
     this.#schedule(name, AGAIN_MS)
+  }
+
+  #isWriter(name: string): boolean {
+    return this.#components.databases.writerOf(name) === this.#components.network.peerId
   }
 
   /** Of the replicas that can be reached and sleep since the same run, only the first one checks. */

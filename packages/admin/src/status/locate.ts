@@ -18,10 +18,9 @@ export const locate = async (
   record: DatabaseRecord,
 ): Promise<OperationResults['locate']> => {
   const own = databases.running(record.name)
-  const [leader, index] = await Promise.all([
-    own?.leaderId(context.deadline),
-    context.hops > 0 ? own?.appliedIndex().catch(() => undefined) : undefined,
-  ])
+  const isWriter = databases.writerOf(record.name) === network.peerId
+  const applied = () => (isWriter ? databases.confirmAsleep(record.name) : own?.appliedIndex().catch(() => undefined))
+  const [leader, index] = await Promise.all([own?.leaderId(context.deadline), context.hops > 0 ? applied() : undefined])
   const remembered = router.rememberedLeader(record.name)
   const placed = effectiveReplicas(record)
   const first = placed.find(({ peerId, raftId }) => (leader === undefined ? peerId === remembered : raftId === leader))

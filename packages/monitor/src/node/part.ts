@@ -48,7 +48,7 @@ interface WatchedCoordinator extends Omit<HealthComponents['coordinator'], 'ownR
   ownReplica(name: string): {
     readonly leads?: boolean
     readonly awakeBecause?: string | undefined
-    readonly stopped?: { readonly clusterId: string; readonly run: number } | undefined
+    readonly stopped?: { readonly clusterId: string; readonly run: number; readonly lastIndex: number } | undefined
   }
 }
 

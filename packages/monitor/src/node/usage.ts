@@ -86,11 +86,11 @@ export const watchUsage = (
   }
 }
 
-/** What this node knows of its own replicas. A sleeping replica is measured once in each sleep. */
+/** What this node knows of its own replicas. A sleeping replica is measured once in each sleep, and again after a delta. */
 export const hostedActivity = ({ coordinator, gates, sizes }: Watched): HostedActivity => {
   const sleepOf = (name: string): string | undefined => {
     const { stopped } = coordinator.ownReplica(name)
-    return stopped && `${stopped.clusterId} ${stopped.run}`
+    return stopped && `${stopped.clusterId} ${stopped.run} ${stopped.lastIndex}`
   }
   return {
     awakeBecause: (name) => replicaAwakeBecause(gates.of(name).inFlight, coordinator.ownReplica(name).awakeBecause),

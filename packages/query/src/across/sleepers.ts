@@ -44,12 +44,14 @@ export class Sleepers {
   readonly #node: DatabaseComponents & { readonly logger: Logger }
   readonly #files: StoppedFiles
   readonly #proofs: LocalDatabases['proofs']
+  readonly #logs: LocalDatabases['logs']
   readonly #requests = createChecker(SleeperRequestSchema)
 
-  constructor(node: DatabaseComponents & { readonly logger: Logger }, { sleepers, proofs }: LocalDatabases) {
+  constructor(node: DatabaseComponents & { readonly logger: Logger }, { sleepers, proofs, logs }: LocalDatabases) {
     this.#node = node
     this.#files = new StoppedFiles(node, sleepers)
     this.#proofs = proofs
+    this.#logs = logs
   }
 
   /** This node, and the connected nodes that have not fallen silent. */
@@ -87,10 +89,11 @@ export class Sleepers {
   async #readHere(share: SleeperShare, signal: CancelSignal): Promise<readonly Found[]> {
     const found: Found[] = share.names.map(() => false)
     const open: (Sleeper & { readonly at: number; readonly since: string })[] = []
+    const lagging = this.#logs.isUsed ? await this.#applyDeltas(share.names) : undefined
     const heard = this.heardNodes()
     for (const [at, name] of share.names.entries()) {
       const [sleeper, since = ''] = [this.#sleeperOf(name, share.clusterIds[at]), share.since[at]]
-      if (sleeper === undefined) continue
+      if (sleeper === undefined || lagging?.has(name)) continue
       // A node that is cut off hears of no wake, so it would skip a changed database for as long as that lasts.
       if (this.#files.isAt(sleeper, since) && hasMajority(sleeper.record, heard)) found[at] = true
       else open.push({ at, since, ...sleeper })
@@ -125,6 +128,13 @@ export class Sleepers {
     signal.removeEventListener('abort', deadline.cancel)
     deadline.end()
     return found.slice(0, Math.min(end, open[count]?.at ?? end))
+  }
+
+  /** No record shows a delta, so the replicas that take some wait for their logs. @returns those that may still lack one */
+  async #applyDeltas(names: readonly string[]): Promise<ReadonlySet<string>> {
+    const bound = names.filter((name) => this.#logs.seemsBound(name))
+    const current = await Promise.all(bound.map((name) => this.#logs.makeCurrent(name)))
+    return new Set(bound.filter((_, at) => !current[at]))
   }
 
   /** The replica here, if it has stopped in the last run that this node has heard of. */

@@ -68,9 +68,12 @@ export class DataVersions {
       const { count } = database.changes
       const lineage = lineageKeyOf(this.#components.coordinator.database(name))
       const kept = this.#leases.get(database)
-      const lease = kept?.count === count ? kept.lease : await takeLease(database, deadline)
+      // Each replica of a written sleeper announces its deltas. It is polled too, because it may fall behind or lose its writer.
+      const isWritten = database.written.isInUse
+      if (this.#databases.logs.isUsed && this.#databases.logs.isBehind(name)) throw notLeader(name)
+      const lease = kept?.count === count && !isWritten ? kept.lease : await takeLease(database, deadline)
       // A sleeping replica needs no standing lease, because a wake changes the database's record, which is announced too.
-      const stands = lease.role === 'asleep' || lease.epochs !== undefined
+      const stands = !isWritten && (lease.role === 'asleep' || lease.epochs !== undefined)
       if (stands) this.#leases.set(database, { count, lease })
       const version = `${lineage}/${this.#versionOf(database, lease)}`
       if (version !== seen) return version
@@ -97,7 +100,7 @@ const takeLease = async (database: LocalDatabase, deadline: Deadline): Promise<L
       throw error
     })
   }
-  const lease = await database.lease('weak', deadline)
+  const lease = await database.lease(database.written.isInUse ? 'none' : 'weak', deadline)
   if (lease === undefined || lease.role === 'follower') throw notLeader(name)
   return lease
 }

@@ -1,5 +1,12 @@
 import type { DatabaseRecord } from '@dbcluster/protocol'
-import { fileInUse, type HeldLease, hasCaughtUp, majorityGone, type RequestContext } from '@dbcluster/replica'
+import {
+  fileInUse,
+  type HeldLease,
+  hasCaughtUp,
+  type LocalDatabase,
+  majorityGone,
+  type RequestContext,
+} from '@dbcluster/replica'
 import type { SyncComponents } from './components.js'
 
 /** A replica's file with all writes that were acknowledged before the request. */
@@ -23,10 +30,15 @@ export const freshFile = async (
   await database.running?.leaderId(deadline)
   const wasClosed = gates.isClosed(record.name)
   const lease = await database.lease('weak', deadline)
-  if (lease !== undefined) return { needsProof: false, ...lease }
+  if (lease !== undefined) return wasClosed ? ofSleeper(database, lease) : { needsProof: false, ...lease }
   const behind = fileInUse('it may lack a write')
   const gone = majorityGone(network, record, behind)
   if (gone !== undefined) throw gone
+  if (wasClosed && (await hasCaughtUp(node, context, record))) {
+    const caughtUp = await database.lease('none', deadline)
+    if (caughtUp?.role !== 'asleep') throw behind
+    return ofSleeper(database, caughtUp)
+  }
   if (wasClosed) {
     // The database is waking, or this replica was away for its last run. A read would wait for the wake too.
     await gates.pass(record.name, deadline.signal)
@@ -37,3 +49,14 @@ export const freshFile = async (
   if (stale === undefined || !(await hasCaughtUp(node, context, record))) throw behind
   return { needsProof: true, ...stale }
 }
+
+/** A later request may capture first. So the file follows the deltas, or the log of pages would go back to an earlier state. */
+const ofSleeper = ({ sleeping }: LocalDatabase, { released }: HeldLease): FreshFile => ({
+  needsProof: false,
+  released,
+  get file() {
+    const current = sleeping.fileNow('none')
+    if (current === undefined) throw fileInUse('it has to be opened again')
+    return current
+  },
+})
