@@ -179,6 +179,12 @@ class Play {
     this.#failing = 0
     for (const member of cluster.members) cluster.start(member)
     for (const member of cluster.members) await this.#clean(member)
+    if (this.#hasDeltas && cluster.state !== undefined) {
+      // Only a delta follows the last sleep, which the store has.
+      cluster.sleep()
+      for (let hours = 0; hours < 2; hours += 1) await this.#wait(2 * HOUR_MS)
+      cluster.writeAsleep()
+    }
     for (let hours = 0; hours < 4; hours += 1) await this.#wait(2 * HOUR_MS)
     // Only a check finds a file that has the right size and other bytes.
     const isRotten = this.#store.keys('.gz').some((key) => this.#store.entries.get(key)?.[0] === 0)

@@ -267,6 +267,12 @@ class Play {
     this.steps.push('settle')
     this.#failing = 0
     for (const id of [0, 1, 2]) if (!net.nodes.has(id)) net.start(id)
+    if (this.#hasDeltas && this.#exists) {
+      // Only a delta follows the last sleep, which the store has.
+      net.sleep()
+      await this.#wait(HOUR_MS)
+      this.#write()
+    }
     for (let hours = 0; hours < 2; hours += 1) await this.#wait(HOUR_MS)
     await net.node().deleteExpired(signal)
     for (const { fromMs } of this.#truth) await this.#judge(fromMs + 5, true)
