@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 
-const WRITES = 100
+const [TURNS, WRITES] = [20, 5]
 const INSERT = {
   sql: 'INSERT INTO notes (text) VALUES (?) RETURNING id, created',
   args: [{ type: 'text', value: 'a' }],
@@ -38,12 +38,13 @@ const transaction = async (): Promise<void> => {
   await send([{ sql: 'COMMIT' }], { baton })
 }
 
-const countCalls = async (write: () => Promise<unknown>, writes: number): Promise<readonly [string, number][]> => {
+const countCalls = async (write: () => Promise<unknown>, writes: number): Promise<number> => {
   for (let count = 0; count < writes; count += 1) await write()
   rmSync(file, { force: true })
   process.kill(cluster.nodes[0]?.pid as number, 'SIGURG')
   await eventually('the node has counted', async () => existsSync(file))
-  return JSON.parse(readFileSync(file, 'utf8'))
+  const counts: readonly [string, number][] = JSON.parse(readFileSync(file, 'utf8'))
+  return counts.reduce((sum, [, ofFunction]) => sum + Math.floor(ofFunction / writes), 0)
 }
 
 beforeAll(async () => {
@@ -71,13 +72,13 @@ afterAll(async () => {
 })
 
 test.each([
-  ['an insert', 1508, () => send([INSERT])],
-  ['an open transaction', 5306, transaction],
+  ['an insert', 1336, () => send([INSERT])],
+  ['an open transaction', 5134, transaction],
 ])('the calls of our functions and libraries for %s are at most a fifth more than %d', async (_, recorded, write) => {
   await countCalls(write, 20)
-  const counts = await countCalls(write, WRITES)
-  // A timer calls its functions more seldom than once for each write.
-  const calls = counts.reduce((sum, [, ofFunction]) => sum + Math.floor(ofFunction / WRITES), 0)
+  // Timers add calls to a turn, the more the busier the machine is.
+  let calls = Number.POSITIVE_INFINITY
+  for (let turn = 0; turn < TURNS; turn += 1) calls = Math.min(calls, await countCalls(write, WRITES))
   expect(calls).toBeGreaterThan(recorded / 2)
   expect(calls).toBeLessThanOrEqual(1.2 * recorded)
 })

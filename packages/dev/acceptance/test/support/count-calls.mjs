@@ -1,4 +1,4 @@
-/** A node loads this with `--import`. Each SIGURG writes the calls of each function since the last one, without those of Node.js. */
+/** A node loads this with `--import`. Each SIGURG writes the calls of each function since the last one, without its own and those of Node.js. */
 import { renameSync, writeFileSync } from 'node:fs'
 import { Session } from 'node:inspector/promises'
 
@@ -10,7 +10,8 @@ await session.post('Profiler.startPreciseCoverage', { callCount: true, detailed:
 
 process.on('SIGURG', async () => {
   const { result } = await session.post('Profiler.takePreciseCoverage')
-  const functions = result.flatMap(({ url, functions }) => (url.startsWith('node:') ? [] : functions))
+  const counted = result.filter(({ url }) => !url.startsWith('node:') && url !== import.meta.url)
+  const functions = counted.flatMap(({ functions }) => functions)
   writeFileSync(
     `${file}.new`,
     JSON.stringify(functions.map(({ functionName, ranges }) => [functionName, ranges[0].count])),
