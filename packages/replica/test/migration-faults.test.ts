@@ -15,6 +15,6 @@ test.each([
   const error = new DbClusterError(cause, 'a reason')
   const commit = async (statements: readonly { readonly sql: string }[]) =>
     statements.map(({ sql }) => ({ rows: [], ...(sql.includes('UPDATE t') ? { error } : {}) }))
-  const run = { database: { commit, seal: { guard: 'SELECT 1' }, time: { nowMs: Date.now } } } as unknown as Execution
-  expect(await runWithoutForeignKeys(run, given)).toMatchObject([{ error: { code } }])
+  const database = { commit, layout: () => ({}), seal: { guard: 'SELECT 1' }, time: { nowMs: Date.now } }
+  expect(await runWithoutForeignKeys({ database } as unknown as Execution, given)).toMatchObject([{ error: { code } }])
 })
