@@ -140,6 +140,13 @@ describe('a sleeping replica', () => {
     await expect(one.host.newReplicas.copies.check(sleeper)).rejects.toThrow('does not match its checksum')
   })
 
+  test('gets its checksum also while it cannot be stored', async () => {
+    await dropChecksums()
+    mkdirSync(`${paths.stopped}.new`)
+    expect(await verify()).toEqual({ checksum: stopped.checksum })
+    expect(await one.host.stopRecord(NAME)).not.toHaveProperty('checksum')
+  })
+
   test('of an earlier release gets its checksums, unless its file and its snapshot differ', async () => {
     await dropChecksums()
     expect(await verify()).toEqual({ checksum: stopped.checksum })

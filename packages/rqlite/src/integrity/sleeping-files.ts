@@ -105,7 +105,8 @@ const addChecksums = async (directory: string, before: StopRecord, signal?: Abor
   const { damage, ...stop } = await withChecksums(directory, before, signal)
   const { checksum } = stop.record
   if (checksum === undefined) return damage === undefined ? {} : { damage }
-  await writeStopFile(directory, stop)
+  // Reads need the checksum also while the disk is full. The next verification stores it.
+  await writeStopFile(directory, stop).catch(() => undefined)
   return { checksum }
 }
 
