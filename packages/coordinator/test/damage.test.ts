@@ -92,6 +92,18 @@ describe('sleeping replicas', () => {
     expect(lost()).toEqual(['NodeB'])
   })
 
+  test('with other bytes than the majority are hashed after each sleep', () => {
+    node('NodeB').checksum = 8
+    sleep()
+    hash({ NodeB: SAME, NodeA: SAME, NodeC: SAME })
+    node('NodeA').dispatch({ type: 'queryHeld', name: NAME })
+    cluster.pass(3_000)
+    sleep()
+    expect(hashings()).toEqual([1, 2, 1])
+    hash({ NodeB: OTHER, NodeA: SAME, NodeC: SAME })
+    expect(lost()).toEqual(['NodeB'])
+  })
+
   test('that are malformed lose against a sound one, even if they are the majority', () => {
     node('NodeB').checksum = 8
     sleep()

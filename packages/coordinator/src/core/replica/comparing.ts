@@ -141,8 +141,13 @@ const checksumsOf = ({ own, states, saved, stopped }: ReconcileContext): readonl
 /** Whether another replica has other bytes, and no majority has those of this one. Free space in a page may be all that differs. */
 const isContradicted = (pass: ReconcileContext): boolean => {
   const [own, all] = [pass.stopped?.checksum, checksumsOf(pass)]
-  const same = all.filter((one) => one === own).length
-  return own !== undefined && same < all.length && same < pass.majority
+  return own !== undefined && count(all, own) < Math.min(all.length, pass.majority)
+}
+
+/** Whether a majority has the same bytes. */
+const hasCommonChecksum = (pass: ReconcileContext): boolean => {
+  const all = checksumsOf(pass)
+  return all.some((one) => count(all, one) >= pass.majority)
 }
 
 /** Whether all sleeping replicas have the same bytes, so that no hash is needed. */
@@ -153,6 +158,8 @@ const hasEqualChecksums = (pass: ReconcileContext): boolean => {
 
 const isHashDue = (pass: ReconcileContext): boolean => {
   const { replica, stopped, integrity } = pass
+  // Damage that has reached both twins has got a checksum, so reads show it until the rows are compared.
+  if (isContradicted(pass) && hasCommonChecksum(pass)) return true
   // The current time instead of that of the stop could make all sleeping replicas hash at once.
   if (!integrity.wantsComparison && replica.processSinceMs < replica.hashedMs + COMPARE_EVERY_MS) return false
   if (stopped?.checksum !== undefined) return isContradicted(pass)
@@ -196,7 +203,7 @@ const judge = (pass: ReconcileContext, own: Content, all: readonly Content[]): b
   return true
 }
 
-const count = (hashes: readonly string[], hash: string): number => hashes.filter((one) => one === hash).length
+const count = <T>(values: readonly T[], value: T): number => values.filter((one) => one === value).length
 
 const condemn = (pass: ReconcileContext, finding: string): true => {
   onDamage(pass, { kind: 'rows', finding })
