@@ -1,6 +1,6 @@
-import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs'
+import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { eventually, startTestCluster, type TestCluster, type TestNode } from '@dbcluster/testkit'
+import { eventually, signalProcess, startTestCluster, type TestCluster, type TestNode } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { allActive, hibernate } from '../support/asleep.js'
 import { runCommand } from '../support/command.js'
@@ -42,9 +42,11 @@ const directoryOf = (node: TestNode, database: string): string => join(node.data
 const hasRun = (node: TestNode, database: string): boolean =>
   existsSync(join(directoryOf(node, database), 'rqlited.log'))
 
+const logAt = (node: TestNode) => node.rqliteds().find(({ database }) => database.startsWith('0log_'))
+
 const inLog = (sql: string): Promise<unknown> =>
   eventually(sql, async () => {
-    const log = first.rqliteds().find(({ database }) => database.startsWith('0log_'))
+    const log = logAt(first)
     return log && localValue(log, sql)
   })
 
@@ -119,9 +121,16 @@ test('a node that has lost its store keeps its pledges', async () => {
   expect(replicasOf(cluster, 'pledged')).toEqual([])
   await Promise.all([first, second].map(killAll))
   // Its replica had not appended the delta yet. So only the log has the write, and the mark is gone.
-  for (const path of [directory, join(second.dataDir, 'sleepers')]) rmSync(path, { recursive: true })
+  for (const path of [directory, join(second.dataDir, 'sleepers.synced')]) rmSync(path, { recursive: true })
+  writeFileSync(join(second.dataDir, 'sleepers', 'head.json'), '')
   cpSync(before, directory, { recursive: true })
-  await Promise.all([second, third].map((node) => node.start()))
+  await third.start()
+  const log = await eventually('its log runs', () => logAt(third))
+  // The log elects no leader meanwhile, so neither replica gets the delta.
+  signalProcess(log, 'SIGSTOP')
+  await second.start()
+  expect(await rowsAt(cluster, 2, 'pledged').catch(() => [1])).toEqual([1])
+  signalProcess(log, 'SIGCONT')
   for (const node of [third, second])
     await retried('it is read', async () => expect(await rowsAt(cluster, node.index, 'pledged')).toEqual([1]))
   await eventually('the store is whole again', () =>
