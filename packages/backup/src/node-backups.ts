@@ -15,6 +15,7 @@ import type { AboutCopy } from './catalog/backup-record.js'
 import { EncryptedStore } from './encryption/encrypted-store.js'
 import type { HistoryComponents } from './history/write/components.js'
 import type { HistorySource } from './history/write/context.js'
+import { withWrittenSleepers } from './history/write/written-logs.js'
 import { type NetworkRecords, ownNetwork } from './network/own-network.js'
 import { openBackupStore, readBackupKeys, type StoreComponents, type StoreSettings } from './open-store.js'
 import type { Subject } from './schedule/backup-plan.js'
@@ -196,7 +197,7 @@ const historySourceOf = (
   coordinator.onChanged((change) => follower.onChange(change))
   return {
     ...history,
-    logs: written.logsOf(history.logs),
+    logs: withWrittenSleepers(history.logs, written),
     ended,
     changes: () => follower.takeChanges(),
     peersOf: (name) => {

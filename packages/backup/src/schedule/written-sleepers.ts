@@ -1,8 +1,4 @@
-import type { HistoryComponents } from '../history/write/components.js'
 import type { Subject } from './backup-plan.js'
-
-/** A follower reads how its log stands at most once in this time. It needs that only to notice a writer that stores nothing. */
-const FOLLOW_MS = 15_000
 
 /** What a node knows of the writes that its sleepers take through shared logs. */
 export interface SleeperWrites {
@@ -20,7 +16,7 @@ export interface SleeperWrites {
 
 /** Shows a sleeper that has had a delta lately as an awake database, whose leader is the writer of its shared log. */
 export class WrittenSleepers {
-  readonly #writes: SleeperWrites
+  readonly writes: SleeperWrites
   readonly #nowMs: () => number
   /** By name, the time of the last delta; the oldest first. It has at most the replicas of this node. */
   readonly #writtenAtMs = new Map<string, number>()
@@ -29,7 +25,7 @@ export class WrittenSleepers {
 
   /** @param nowMs a clock that is never set */
   constructor(writes: SleeperWrites, nowMs: () => number) {
-    this.#writes = writes
+    this.writes = writes
     this.#nowMs = nowMs
   }
 
@@ -40,10 +36,10 @@ export class WrittenSleepers {
 
   /** Lets the quiet sleepers rest. Deltas from before the first call count only by the index of their subject. */
   update(): void {
-    if (!this.#isListening) this.#writes.onDelta((database) => this.#onDelta(database))
+    if (!this.#isListening) this.writes.onDelta((database) => this.#onDelta(database))
     this.#isListening = true
     for (const [database, atMs] of this.#writtenAtMs) {
-      if (this.#nowMs() - atMs < this.#writes.quietMs) return
+      if (this.#nowMs() - atMs < this.writes.quietMs) return
       this.#writtenAtMs.delete(database)
       this.#announce(database)
     }
@@ -55,35 +51,17 @@ export class WrittenSleepers {
     if (rest === undefined) this.#writtenAtMs.delete(subject.database)
     if (rest === undefined) return subject
     if (this.#writtenAtMs.has(subject.database)) return { ...awake, rank: 0 }
-    return { ...subject, lastIndex: this.#writes.lastIndexOf(subject.database) }
+    return { ...subject, lastIndex: this.writes.lastIndexOf(subject.database) }
   }
 
   /** Whether another node has to copy a database. Only that node knows the outcomes of the last writes. */
   follows(database: string): boolean {
-    return this.#writtenAtMs.has(database) && this.#writes.writerOf(database) === 'elsewhere'
+    return this.#writtenAtMs.has(database) && this.writes.writerOf(database) === 'elsewhere'
   }
 
-  /** The logs with the roles of an awake database. Without a writer, a replica counts as asleep, so any node may store it. */
-  logsOf(logs: HistoryComponents['logs']): HistoryComponents['logs'] {
-    return {
-      hold: (database, afterIndex) => logs.hold(database, afterIndex),
-      idleStamp: (database) => logs.idleStamp(database) ?? this.#stampOf(database),
-      read: async (database, range) => {
-        const writer = this.#writtenAtMs.has(database) ? this.#writes.writerOf(database) : undefined
-        if (writer === undefined) return logs.read(database, range)
-        const isLeader = writer === 'here' && (await this.#writes.confirmWriter(database))
-        const read = await logs.read(database, range)
-        return read?.isAsleep && (isLeader || writer === 'elsewhere') ? { ...read, isAsleep: false, isLeader } : read
-      },
-    }
-  }
-
-  #stampOf(database: string): string | undefined {
-    const atMs = this.#writtenAtMs.get(database)
-    const lastIndex = atMs === undefined ? undefined : this.#writes.lastIndexOf(database)
-    if (atMs === undefined || lastIndex === undefined) return undefined
-    const writer = this.#writes.writerOf(database)
-    return `${writer} ${writer === 'elsewhere' ? Math.floor(atMs / FOLLOW_MS) : lastIndex}`
+  /** When a sleeper had its last delta. Undefined if it rests. */
+  writtenAtMs(database: string): number | undefined {
+    return this.#writtenAtMs.get(database)
   }
 
   #onDelta(database: string): void {

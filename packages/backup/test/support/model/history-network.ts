@@ -5,6 +5,7 @@ import type { Backups } from '../../../src/backups.js'
 import type { BackupsComponents, CopiedDatabase, WantedCopy } from '../../../src/backups-components.js'
 import type { RestoreInit } from '../../../src/history/read/planning.js'
 import type { HistorySource } from '../../../src/history/write/context.js'
+import { withWrittenSleepers } from '../../../src/history/write/written-logs.js'
 import { restorableFrom } from '../../../src/restorable.js'
 import { restAfter, type Subject } from '../../../src/schedule/backup-plan.js'
 import { WrittenSleepers } from '../../../src/schedule/written-sleepers.js'
@@ -327,7 +328,7 @@ export class HistoryNetwork {
       },
       logger: { ...logger, warn: (message, fields) => void this.warnings.push({ message, fields }) },
       history: this.keepsHistory
-        ? { ...history, logs: written.logsOf(history.logs), ended, changes: changesOf(current) }
+        ? { ...history, logs: withWrittenSleepers(history.logs, written), ended, changes: changesOf(current) }
         : undefined,
     }
   }
