@@ -63,7 +63,7 @@ export class Mending {
         peers = answers.map(({ peerId }) => peerId)
         const lags = (own: Stand, at: number): boolean =>
           answers.some(({ stands: { [at]: other } }) => other && (isNewer(other, own) || hasLeft(other, own)))
-        const mends = page.map(({ name, own }, at) => !lags(own, at) || this.#mend(name, answers, { at }))
+        const mends = page.map(async ({ name, own }, at) => !lags(own, at) || this.#mend(name, answers, { at }))
         if ((await Promise.all(mends)).includes(false)) isLevel = false
       }
       return isLevel
