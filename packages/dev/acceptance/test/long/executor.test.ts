@@ -12,6 +12,8 @@ import { SCHEMA, TABLES, scenarioOf as valuesOf } from '../support/values/scenar
 const STATEMENTS = Number(process.env.DBCLUSTER_TEST_STATEMENTS ?? (PLAYS_ALL ? 1_200 * REPEAT : 400))
 const FIRST_SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
 const DIFFERENCES_SHOWN = 5
+/** In a short run, the declines of one scenario can be a tenth of all commands. */
+const SAME_BYTES_MIN = STATEMENTS < 1_200 ? 0.8 : 0.9
 const FREE_PAGES_MAX = 100
 const LIMIT_MS = 900_000 + STATEMENTS * 300
 
@@ -103,7 +105,7 @@ const compare = async (init: TwinsInit, play: (twins: Twins) => Promise<number>)
     for (const difference of differences.slice(0, DIFFERENCES_SHOWN)) process.stdout.write(`${difference}\n`)
     expect(differences.length).toBe(0)
     // An executor that declines much would pass without this. Unused bytes and the place of a cell can depend on the past of a connection.
-    expect(count('same bytes') / verdicts.length).toBeGreaterThan(HAS_SAME_SQLITE ? 0.9 : 0.15)
+    expect(count('same bytes') / verdicts.length).toBeGreaterThan(HAS_SAME_SQLITE ? SAME_BYTES_MIN : 0.15)
   } finally {
     await twins.stop()
   }
